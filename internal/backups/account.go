@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
@@ -251,17 +252,17 @@ func faultOf(e *pathlist.Entry) *pathlist.Defect {
 func (f *Folder) adoptDamagedLogs(ctx context.Context) {
 	isKnown := map[string]bool{}
 	for _, l := range f.Logs {
-		isKnown[l.series] = true
+		isKnown[l.Series()] = true
 	}
 	for _, b := range f.Backups {
-		isKnown[SeriesOf(b.Position.File)] = true
+		isKnown[logs.SeriesOf(b.Position.File)] = true
 	}
 	delete(isKnown, "")
 	if len(isKnown) == 0 {
 		return
 	}
 	for _, e := range f.List.Entries {
-		if e.Kind == pathlist.Other && !e.IsDir && isKnown[SeriesOf(e.Path)] && !f.isExcluded(e) {
+		if e.Kind == pathlist.Other && !e.IsDir && isKnown[logs.SeriesOf(e.Path)] && !f.isExcluded(e) {
 			f.addLog(ctx, e)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -16,28 +17,28 @@ func (b *Backup) IsOfMydumper() bool {
 
 func (p *Point) isOfMariaDB() bool {
 	if len(p.Replay.Logs) > 0 {
-		return p.Replay.Logs[0].before != nil
+		return p.Replay.Logs[0].IsOfMariaDB()
 	}
 	return strings.Contains(p.Backup.Server, "MariaDB")
 }
 
 // ReplayCommand returns the command line that applies the logs of the point, once they are unpacked. It needs a transaction.
 func (p *Point) ReplayCommand() string {
-	logs := recovery.Words(lists.Map(p.Replay.Logs, func(l *Log) string { return l.Path }))
+	binlogs := recovery.Words(lists.Map(p.Replay.Logs, func(l *logs.Log) string { return l.Path }))
 	decoder, client := "mysqlbinlog", "mysql"
 	if p.isOfMariaDB() {
 		decoder, client = "mariadb-binlog", "mariadb"
 	}
-	filter := prose.If(p.Replay.filtered != nil, " | %s", recovery.TableCommentFilter())
-	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s%s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, logs, filter, client)
+	filter := prose.If(p.Replay.Filtered != nil, " | %s", recovery.TableCommentFilter())
+	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s%s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, binlogs, filter, client)
 }
 
 // FilterNote warns of a table whose name would run as SQL in a replay by hand, and is "" if there is none.
 func (p *Point) FilterNote() string {
-	if p.Replay.filtered == nil {
+	if p.Replay.Filtered == nil {
 		return ""
 	}
-	return "the logs change " + describeObject(*p.Replay.filtered) + ", whose name has a line break. lastwrite restore replays it safely, " +
+	return "the logs change " + logs.DescribeObject(*p.Replay.Filtered) + ", whose name has a line break. lastwrite restore replays it safely, " +
 		"but in a plain pipe from mariadb-binlog or mysqlbinlog it runs as SQL"
 }
 

@@ -47,7 +47,7 @@ func readHead(ctx context.Context, e *pathlist.Entry) (head sqldump.Head) {
 	if e.DumpHead != nil && len(e.LaterParts) == 0 { // a first part may be shorter than a head
 		return *e.DumpHead
 	}
-	_ = read(ctx, e, func(content io.Reader, _ []string) error { // the verdict reports an error
+	_ = e.Read(ctx, func(content io.Reader, _ []string) error { // the verdict reports an error
 		text, err := io.ReadAll(io.LimitReader(content, sqldump.HeadSize))
 		head = sqldump.ReadHead(text)
 		return err

@@ -11,11 +11,12 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 )
 
 // ReadContent passes the text of an SQL dump to use.
 func (b *Backup) ReadContent(ctx context.Context, use func(io.Reader) error) error {
-	return read(ctx, b.Entry, func(content io.Reader, _ []string) error { return use(content) })
+	return b.Entry.Read(ctx, func(content io.Reader, _ []string) error { return use(content) })
 }
 
 // WasMadeWithoutLock reports whether transactions could commit while a physical backup noted its position.
@@ -38,8 +39,8 @@ func (b *Backup) WasMadeWithoutLock(ctx context.Context) bool {
 
 // MissesSeqno reports whether the target is a seqno that the point does not end with. The logs do not number schema changes,
 // so nothing shows which of those around the target belong to it.
-func (p *Point) MissesSeqno(t *Target) bool {
-	return t.of(p.Backup).seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.seqno
+func (p *Point) MissesSeqno(t *logs.Target) bool {
+	return t.For(p.Backup.start()).Seqno > 0 && cmp.Or(p.Replay.Seqno, p.Backup.Verdict.Seqno) != t.Seqno
 }
 
 // FindLogs opens the archives that may hold binary logs. Backup streams have none.
@@ -64,9 +65,10 @@ func (f *Folder) UnlistSkipped() {
 }
 
 // LogsOfServer returns the binary logs in a data directory, or in the copy of its host.
-func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
+func LogsOfServer(ctx context.Context, e *pathlist.Entry) (binlogs []*logs.Log) {
+	own := logs.Collection{JobOf: withoutRun}
 	visitFilesOfServer(ctx, e, func(name, below string, file fs.DirEntry) {
-		if SeriesOf(name) == "" {
+		if logs.SeriesOf(name) == "" {
 			return
 		}
 		entry := &pathlist.Entry{Kind: pathlist.BinaryLog, Path: path.Join(e.Path, below), Argument: e.Argument, In: e.In, Member: name}
@@ -74,15 +76,15 @@ func LogsOfServer(ctx context.Context, e *pathlist.Entry) (logs []*Log) {
 		if info, err := file.Info(); err == nil {
 			entry.Size = info.Size()
 		}
-		if l := newLog(ctx, entry); l != nil {
-			logs = append(logs, l)
+		if l := own.Open(ctx, entry); l != nil {
+			binlogs = append(binlogs, l)
 		}
 	})
 	isBinaryLog := map[string]bool{} // Aria's logs have such names too
-	for _, l := range logs {
-		isBinaryLog[l.series] = isBinaryLog[l.series] || l.hasHeader
+	for _, l := range binlogs {
+		isBinaryLog[l.Series()] = isBinaryLog[l.Series()] || l.HasHeader
 	}
-	return slices.DeleteFunc(logs, func(l *Log) bool { return !isBinaryLog[l.series] })
+	return slices.DeleteFunc(binlogs, func(l *logs.Log) bool { return !isBinaryLog[l.Series()] })
 }
 
 // innoDBLogsOfServer returns the names of the .ibb files of a server.

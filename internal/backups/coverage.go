@@ -159,7 +159,7 @@ func (f *Folder) findDroppedDatabases(ctx context.Context) {
 	for _, s := range f.Series {
 		last := s.Backups[0]
 		if database := last.head.Database; database != "" && last.IsGood() && !areConcurrent(last.Time, newest.Time) {
-			s.IsDropped = f.definitionsAfter(ctx, last).removes(database, "")
+			s.IsDropped = f.definitionsAfter(ctx, last).Removes(database, "")
 		}
 	}
 }

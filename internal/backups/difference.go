@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
@@ -40,7 +41,7 @@ func isLeftByLoad(t sqldump.TableName) bool {
 // A difference is what a backup lacks of an earlier one of its series. Its tables have the names of the catalogs.
 type difference struct {
 	later, earlier *Backup
-	logged         definitions
+	logged         logs.Definitions
 
 	databases []string
 	missing   []sqldump.TableName // from the other databases
@@ -52,7 +53,7 @@ type difference struct {
 }
 
 // differenceOf needs the catalogs of both backups. It leaves out what the logged statements explain.
-func differenceOf(later, earlier *Backup, logged definitions) *difference {
+func differenceOf(later, earlier *Backup, logged logs.Definitions) *difference {
 	now, before := later.catalog, earlier.catalog
 	d := &difference{later: later, earlier: earlier, logged: logged}
 
@@ -60,7 +61,7 @@ func differenceOf(later, earlier *Backup, logged definitions) *difference {
 	d.databases = lists.Where(before.databases, func(name string) bool {
 		matters := name == "mysql" || isApplicationDatabase(name) && !ownDatabase.MatchString(name)
 		inSQL := d.nameInSQL(sqldump.TableName{Database: name})
-		return statesDatabases && matters && !slices.Contains(now.databases, name) && !logged.removes(inSQL.Database, "")
+		return statesDatabases && matters && !slices.Contains(now.databases, name) && !logged.Removes(inSQL.Database, "")
 	})
 
 	for _, table := range sortedTables(before.rows) {
@@ -88,7 +89,7 @@ func (d *difference) compareTable(table sqldump.TableName) {
 	isView := before.hasData != nil && !before.hasData[table]
 
 	switch {
-	case !isThere && d.logged.removes(inSQL.Database, inSQL.Table):
+	case !isThere && d.logged.Removes(inSQL.Database, inSQL.Table):
 	case !isThere && hasAllFiles && (before.inDictionary[table] || isView):
 		d.dropped = append(d.dropped, table)
 	case !isThere:
@@ -96,7 +97,7 @@ func (d *difference) compareTable(table sqldump.TableName) {
 	case d.later.Summary == nil || d.earlier.Summary == nil: // rows are counted only in dumps
 	case d.later.Omission(table) != 0 && d.earlier.Omission(table) == 0 && d.lostIn(table) > 0:
 		d.omitted = append(d.omitted, table)
-	case d.logged.resets(inSQL.Database, inSQL.Table):
+	case d.logged.Resets(inSQL.Database, inSQL.Table):
 	default:
 		if d.lostIn(table) > 0 {
 			d.reduced = append(d.reduced, table)
@@ -164,7 +165,7 @@ func (d *difference) gutted() []sqldump.TableName {
 	// mydumper deletes the file that it could not write, and --tab marks no end, so their runs look the same after a full disk.
 	mayLoseFiles := d.later.Layout == MydumperFiles || d.later.Layout == TabFiles
 	return lists.Where(counted, func(table sqldump.TableName) bool {
-		isEmptied := d.later.catalog.rows[table] == 0 && !d.logged.deletesFrom(table.Database, table.Table)
+		isEmptied := d.later.catalog.rows[table] == 0 && !d.logged.DeletesFrom(table.Database, table.Table)
 		return (mayLoseFiles || isEmptied) && d.lostIn(table) >= minLostRows
 	})
 }

@@ -45,7 +45,7 @@ func (b *Backup) readDumpDirectory(ctx context.Context) error {
 
 // readFile passes the content of a file in the backup's directory to use, and names the file in an error.
 func (b *Backup) readFile(ctx context.Context, name string, use func(io.Reader) error) error {
-	err := read(ctx, &pathlist.Entry{In: b.In, Member: path.Join(b.Member, name)}, func(content io.Reader, _ []string) error { return use(content) })
+	err := (&pathlist.Entry{In: b.In, Member: path.Join(b.Member, name)}).Read(ctx, func(content io.Reader, _ []string) error { return use(content) })
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
@@ -24,7 +25,7 @@ type Folder struct {
 	Options
 	List    *pathlist.List
 	Backups []*Backup
-	Logs    []*Log
+	Logs    []*logs.Log
 	Members []*pathlist.Entry // data directories that are the current state of their servers
 
 	// Account sets these.
@@ -56,20 +57,20 @@ type Folder struct {
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 
-	innoDBLogs     []*pathlist.Entry          // see UnreadLogs
-	serverArchives []*pathlist.Entry          // see isArchiveOfServer
-	serverLogs     map[*pathlist.Entry][]*Log // by member
-	sequenced      []*Sequence                // see sequences
-	sequencedLogs  int                        // how many they have
-	defined        map[*Log]definitions       // see definitionsIn
-	comparedBytes  int64                      // see Options.ComparedBytes
+	innoDBLogs     []*pathlist.Entry               // see UnreadLogs
+	serverArchives []*pathlist.Entry               // see isArchiveOfServer
+	serverLogs     map[*pathlist.Entry][]*logs.Log // by member
+	sequenced      []*logs.Sequence                // see sequences
+	sequencedLogs  int                             // how many they have
+	archive        logs.Collection                 // opens Logs
+	comparedBytes  int64                           // see Options.ComparedBytes
 }
 
 // Options say what the user has stated about the entries.
 type Options struct {
 	System  string // only this family, "" for all
 	Copies  Role
-	Target  Target
+	Target  logs.Target
 	Names   []string // of the nodes and backups that the command line or a plan refers to
 	Exclude []string // patterns of path.Match
 	Latest  bool     // each job is verified only back to its newest good backup
@@ -117,7 +118,7 @@ func NewFolder(ctx context.Context, list *pathlist.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
 		checksums: map[string]*checksumLists{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
-		serverLogs: map[*pathlist.Entry][]*Log{}, defined: map[*Log]definitions{},
+		serverLogs: map[*pathlist.Entry][]*logs.Log{}, archive: logs.Collection{JobOf: withoutRun, IsArchived: true},
 	}
 	f.admit(ctx, list.Entries, "")
 	return f
@@ -232,8 +233,7 @@ func (f *Folder) addMember(e *pathlist.Entry) {
 }
 
 func (f *Folder) addLog(ctx context.Context, e *pathlist.Entry) {
-	if l := newLog(ctx, e); l != nil {
-		l.isArchived = true
+	if l := f.archive.Open(ctx, e); l != nil {
 		f.Logs = append(f.Logs, l)
 	}
 }

@@ -3,10 +3,10 @@ package backups
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -14,13 +14,13 @@ import (
 type Period struct {
 	From, To     time.Time
 	Backups      int
-	IsContinuous bool // logs lead to each transaction in it; otherwise only the backups themselves can be restored
-	Gap          *Gap // ends it; nil if none does
+	IsContinuous bool      // logs lead to each transaction in it; otherwise only the backups themselves can be restored
+	Gap          *logs.Gap // ends it; nil if none does
 }
 
 // A HistoryGap is a damaged or missing log anywhere among the archived ones.
 type HistoryGap struct {
-	*Gap
+	*logs.Gap
 	IsWarning bool // among the changes of a series
 }
 
@@ -33,7 +33,7 @@ func (f *Folder) ReadHistory(ctx context.Context) {
 	for _, s := range f.Series {
 		s.Periods = f.periodsOf(ctx, s)
 	}
-	for _, r := range runsOf(ctx, f.Logs) {
+	for _, r := range logs.Runs(ctx, f.Logs) {
 		f.findGapsIn(ctx, r)
 	}
 }
@@ -108,8 +108,8 @@ func (p *Point) passes(b *Backup) bool {
 	}
 
 	// The position of a dump with --flush-logs is after the last transaction, in the next log.
-	if order, ok := compareOffsets(b.offset(), p.End()); ok && p.restart == nil {
-		return order <= 0 || p.Gap == nil && p.run.has(b.Position.File) && b.Position.Offset <= p.run.last().firstOffset
+	if order, ok := b.offset().Compare(p.End()); ok && p.restart == nil {
+		return order <= 0 || p.Gap == nil && p.run.Has(b.Position.File) && p.run.Last().HasNoTransactionBefore(b.Position.Offset)
 	}
 	return !b.Time.Estimate().After(p.Replay.Time)
 }
@@ -121,73 +121,29 @@ func (f *Folder) furthestFrom(ctx context.Context, b *Backup) *Point {
 	}
 
 	// Most logs are deleted long before the backups, and placing a backup reads one.
-	mayContinue := func(l *Log) bool { return !b.endedLongBefore(l.Created) }
+	mayContinue := func(l *logs.Log) bool { return !b.endedLongBefore(l.Created) }
 	if !slices.ContainsFunc(s.logs, mayContinue) {
 		return &Point{Backup: b}
 	}
 	return cmp.Or(f.findPoint(ctx, []*Backup{b}, s.logs), &Point{Backup: b})
 }
 
-func (f *Folder) findGapsIn(ctx context.Context, r logRun) {
-	var previous *Log
-	for l := range r.from(ctx, 0) {
-		if previous != nil {
-			f.addGapAfter(ctx, r, previous, l)
-		}
-		previous = l
-	}
-	f.addGapAfter(ctx, r, previous, nil)
-}
-
-// addGapAfter takes two neighbours in a run. next is nil at its end.
-func (f *Folder) addGapAfter(ctx context.Context, r logRun, l, next *Log) {
-	isMissing := next != nil && next.number > l.number+1
-	isEncrypted := !f.Latest && l.limit == nil && l.ending(ctx).isEncrypted // that read may find a limit
-	if l.limit != nil {
-		f.addGap(r, &Gap{Log: l.Name, Text: l.describeLimit(), Begins: l.Created, IsLimit: true}, false)
-	}
-	if f.Latest || l.limit != nil || isEncrypted { // only the numbers can be seen
-		if isMissing {
-			g := gapFrom(l.number+1, next)
-			g.Begins = l.Created
-			f.addGap(r, g, !f.Latest && !f.isRetention(g, l, next))
-		}
-		return
-	}
-
-	end := l.ending(ctx)
-	damage := &Gap{Log: l.Name, Begins: cmp.Or(end.lastEvent, l.Created)}
-	switch {
-	case !l.hasHeader && l.storedSize == 0 && next == nil: // its copy has only begun
-	case !l.hasHeader:
-		damage.Text = l.Name + " is damaged at its beginning"
-	case end.isDamaged:
-		damage.Text = fmt.Sprintf("%s is damaged at byte %d", l.Name, end.offset)
-	case next == nil && end.isTruncated && !end.isInUse:
-		damage.Text = fmt.Sprintf("%s is truncated at byte %d", l.Name, end.offset)
-	case next != nil && (next.hasHeader || isMissing):
-		if g := l.gapBefore(ctx, next); g != nil {
-			f.addGap(r, g, !isMissing || !f.isRetention(g, l, next))
-		}
-	}
-
-	if damage.Text != "" {
-		if next != nil {
-			damage.Resumes = next.Created
-		}
-		f.addGap(r, damage, true)
+func (f *Folder) findGapsIn(ctx context.Context, r logs.Run) {
+	for _, fault := range r.Faults(ctx, !f.Latest) {
+		isRetention := fault.Later != nil && f.isRetention(fault.Gap, fault.Earlier, fault.Later)
+		f.addGap(r, fault.Gap, fault.IsLoss && !isRetention)
 	}
 }
 
 // isRetention reports whether missing logs were deleted with their backups, as when each weekly folder keeps the logs of its day.
-func (f *Folder) isRetention(g *Gap, before, after *Log) bool {
+func (f *Folder) isRetention(g *logs.Gap, before, after *logs.Log) bool {
 	isInside := func(b *Backup) bool {
 		return b.Time.Estimate().Sub(g.Begins) > day && g.Resumes.Sub(b.Time.Estimate()) > day
 	}
 	return before.Directory() != after.Directory() && g.Resumes.Sub(g.Begins) > 3*day && !slices.ContainsFunc(f.Backups, isInside)
 }
 
-func (f *Folder) addGap(r logRun, g *Gap, isFault bool) {
+func (f *Folder) addGap(r logs.Run, g *logs.Gap, isFault bool) {
 	endsPoint := func(s *Series) bool { return s.Point != nil && s.Point.Gap != nil && s.Point.Gap.Log == g.Log }
 	if len(f.Series) == 0 || slices.ContainsFunc(f.Series, endsPoint) { // that is an error already
 		return

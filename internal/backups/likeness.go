@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/lastwrite/lastwrite/internal/logs"
 )
 
 // Few backups state their server. This file has what can be said about two of them without their logs.
@@ -19,7 +21,7 @@ func (b *Backup) isOfOtherServer(other *Backup) bool {
 	if b.Server != "" && other.Server != "" && strings.Contains(b.Server, "MariaDB") != strings.Contains(other.Server, "MariaDB") {
 		return true
 	}
-	if b.Position.File != "" && other.Position.File != "" && SeriesOf(b.Position.File) != SeriesOf(other.Position.File) {
+	if b.Position.File != "" && other.Position.File != "" && logs.SeriesOf(b.Position.File) != logs.SeriesOf(other.Position.File) {
 		return true
 	}
 	return kinshipByUUID(b, other) == differentServers
@@ -34,7 +36,7 @@ func (b *Backup) contradicts(other *Backup) bool {
 		return false
 	}
 
-	order, _ := compareOffsets(b.offset(), other.offset())
+	order, _ := b.offset().Compare(other.offset())
 	isLater := b.HasTime && other.HasTime && b.Time.Since(other.Time) > b.longestRun()
 	return isLater && order < 0
 }

@@ -6,25 +6,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
-
-// A databaseChange is a statement that creates or drops a database.
-type databaseChange struct {
-	name      string // "" for any other event
-	isDropped bool
-}
-
-func databaseChangeOf(e *binlog.Event) databaseChange {
-	for _, effect := range slices.Backward(effectsOf(e)) { // CREATE OR REPLACE drops it first
-		if effect.IsOfDatabase() && (effect.Kind == ddl.Created || effect.Kind == ddl.Dropped) {
-			return databaseChange{effect.Table.Database, effect.Kind == ddl.Dropped}
-		}
-	}
-	return databaseChange{}
-}
 
 // Databases returns the databases of the application at the point, sorted. ok is false if the backup cannot be listed.
 func (p *Point) Databases(ctx context.Context) (names []string, ok bool) {
@@ -42,10 +25,10 @@ func (p *Point) Databases(ctx context.Context) (names []string, ok bool) {
 		names = b.databases()
 	}
 
-	for _, change := range p.Replay.databases {
-		names = slices.DeleteFunc(names, func(name string) bool { return name == change.name })
-		if !change.isDropped {
-			names = append(names, change.name)
+	for _, change := range p.Replay.Databases {
+		names = slices.DeleteFunc(names, func(name string) bool { return name == change.Name })
+		if !change.IsDropped {
+			names = append(names, change.Name)
 		}
 	}
 	return slices.Sorted(slices.Values(names)), true

@@ -2,22 +2,21 @@ package backups
 
 import (
 	"testing"
+	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
-	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 // loggedAs returns the definitions of some statements in the database shop.
-func loggedAs(statements ...string) (logged definitions) {
-	for _, text := range statements {
-		e := &binlog.Event{Header: binlog.Header{Type: binlog.QueryType}, Body: []byte("\x00\x00\x00\x00\x00\x00\x00\x00\x04\x00\x00\x00\x00shop\x00" + text)}
-		logged = append(logged, new(definitionFinder).add(e)...)
-	}
-	return logged
+func loggedAs(t *testing.T, statements ...string) logs.Definitions {
+	log, _ := mysqlLog(1, 1, statements...)
+	return logs.DefinitionsDuring(t.Context(), folderOf(t, fstest.MapFS{"bin.000001": {Data: log}}).Logs, time.Time{}, time.Time{})
 }
 
 func TestOnlyTheRightStatementExplainsALoss(t *testing.T) {
@@ -61,13 +60,13 @@ func TestOnlyTheRightStatementExplainsALoss(t *testing.T) {
 		{0, []string{"DELETE FROM orders"}, false},
 		{0, []string{"CREATE TABLE IF NOT EXISTS carts (a INT)"}, false},
 	} {
-		lack := differenceOf(dumpWith(tt.carts), dumpWith(200), loggedAs(tt.statements...)).lack(&analyze.Names{})
+		lack := differenceOf(dumpWith(tt.carts), dumpWith(200), loggedAs(t, tt.statements...)).lack(&analyze.Names{})
 		assert.Equal(t, tt.isExplained, lack == nil, "%+v", tt)
 	}
 }
 
 // A replay that only empties a table cannot supply it to a backup that lacks it.
 func TestOnlyADefinitionReplacesATable(t *testing.T) {
-	assert.True(t, loggedAs("CREATE TABLE carts (a INT)").concerns("shop", "carts"))
-	assert.False(t, loggedAs("TRUNCATE carts", "DELETE FROM carts", "ALTER TABLE carts EXCHANGE PARTITION p WITH TABLE old").concerns("shop", "carts"))
+	assert.True(t, loggedAs(t, "CREATE TABLE carts (a INT)").Concerns("shop", "carts"))
+	assert.False(t, loggedAs(t, "TRUNCATE carts", "DELETE FROM carts", "ALTER TABLE carts EXCHANGE PARTITION p WITH TABLE old").Concerns("shop", "carts"))
 }

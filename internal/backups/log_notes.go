@@ -3,8 +3,12 @@ package backups
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -17,33 +21,33 @@ type UnusedLogs struct {
 	Exceed    *Point // they have GTIDs after this point; nil if nothing shows that
 	IsWarning bool   // among the changes of its series
 
-	last *Log
+	last *logs.Log
 }
 
 func (f *Folder) findUnusedLogs(ctx context.Context) {
 	f.Unused = nil
 	var points []*Point
-	isUsed := map[*Log]bool{}
+	isUsed := map[*logs.Log]bool{}
 	for _, s := range lists.Where(f.Series, func(s *Series) bool { return s.Point != nil }) {
 		points = append(points, s.Point)
 		for _, l := range s.Point.run {
 			isUsed[l] = true
 		}
-		if g := s.Point.Gap; g != nil && g.restart != nil { // the gap names them
-			isUsed[g.restart[0]] = true
+		if g := s.Point.Gap; g != nil && g.Restart != nil { // the gap names them
+			isUsed[g.Restart[0]] = true
 		}
 	}
 
 	for _, s := range f.sequences(ctx) {
-		for i, r := range s.runs {
-			archived := logRun(lists.Where(r, func(l *Log) bool { return l.isArchived }))
-			if len(points) == 0 || len(archived) == 0 || slices.ContainsFunc(r, func(l *Log) bool { return isUsed[l] }) {
+		for i, r := range s.Runs {
+			archived := logs.Run(lists.Where(r, func(l *logs.Log) bool { return l.IsArchived }))
+			if len(points) == 0 || len(archived) == 0 || slices.ContainsFunc(r, func(l *logs.Log) bool { return isUsed[l] }) {
 				continue
 			}
 
-			if slices.ContainsFunc(slices.Concat(s.runs[i+1:]...), func(l *Log) bool { return isUsed[l] }) {
-				text := archived.describeUnused() + ": the logs have begun again since"
-				f.Unused = append(f.Unused, UnusedLogs{Directory: archived.last().Directory(), Text: text})
+			if slices.ContainsFunc(slices.Concat(s.Runs[i+1:]...), func(l *logs.Log) bool { return isUsed[l] }) {
+				text := describeUnused(archived) + ": the logs have begun again since"
+				f.Unused = append(f.Unused, UnusedLogs{Directory: archived.Last().Directory(), Text: text})
 			} else {
 				f.addUnused(ctx, archived, points)
 			}
@@ -51,27 +55,20 @@ func (f *Folder) findUnusedLogs(ctx context.Context) {
 	}
 }
 
-// describe names the logs and their server.
-func (r logRun) describe() string {
-	return r[0].Name + prose.If(r.isSeveral(), " to %s", r.last().Name) + prose.If(r.serverID() > 0, " of server_id %d", r.serverID())
+func describeUnused(r logs.Run) string {
+	return r.Describe() + prose.Either(r.IsSeveral(), " are", " is") + " not used"
 }
 
-func (r logRun) isSeveral() bool { return r[0].Name != r.last().Name }
+func (f *Folder) addUnused(ctx context.Context, r logs.Run, points []*Point) {
+	u := UnusedLogs{Directory: r.Last().Directory(), Text: describeUnused(r), last: r.Last()}
+	have := prose.Either(r.IsSeveral(), "have", "has")
+	end := r.End(ctx)
 
-func (r logRun) describeUnused() string {
-	return r.describe() + prose.Either(r.isSeveral(), " are", " is") + " not used"
-}
-
-func (f *Folder) addUnused(ctx context.Context, r logRun, points []*Point) {
-	u := UnusedLogs{Directory: r.last().Directory(), Text: r.describeUnused(), last: r.last()}
-	have := prose.Either(r.isSeveral(), "have", "has")
-	end := r.end(ctx)
-
-	exceeded := lists.First(points, func(p *Point) bool { return !p.Reached && end.reach.exceeds(p.reach()) })
-	doubted := lists.First(points, func(p *Point) bool { return p.Doubt() != "" && r.has(p.Backup.Position.File) })
-	isCovered := slices.ContainsFunc(points, func(p *Point) bool { return p.reach().covers(end.reach) })
-	beginsLater := !r.isReplica() && !slices.ContainsFunc(points, func(p *Point) bool {
-		return p.Reached || p.Backup.Position.File == "" || !r[0].Created.After(p.Time().Estimate()) || !end.time.After(p.Time().Estimate())
+	exceeded := lists.First(points, func(p *Point) bool { return !p.Reached && end.Reach.Exceeds(p.reach()) })
+	doubted := lists.First(points, func(p *Point) bool { return p.Doubt() != "" && r.Has(p.Backup.Position.File) })
+	isCovered := slices.ContainsFunc(points, func(p *Point) bool { return p.reach().Covers(end.Reach) })
+	beginsLater := !r.IsReplica() && !slices.ContainsFunc(points, func(p *Point) bool {
+		return p.Reached || p.Backup.Position.File == "" || !r[0].Created.After(p.Time().Estimate()) || !end.Time.After(p.Time().Estimate())
 	})
 
 	var warned *Point
@@ -81,15 +78,15 @@ func (f *Folder) addUnused(ctx context.Context, r logRun, points []*Point) {
 	case exceeded != nil:
 		u.Exceed = exceeded
 		u.Text += fmt.Sprintf(", but %s later transactions than the point of %s%s; ", have, exceeded.Backup.Name,
-			prose.If(end.gtid != "", ", up to GTID %s", end.gtid)) + "that backup has no position there, and may be of another server"
+			prose.If(end.GTID != "", ", up to GTID %s", end.GTID)) + "that backup has no position there, and may be of another server"
 
 		// The logs of a second server are always a little ahead or behind.
-		if end.time.After(exceeded.Time().Estimate()) && exceeded.Replay.Transactions == 0 && exceeded.Gap == nil && len(points) == 1 {
+		if end.Time.After(exceeded.Time().Estimate()) && exceeded.Replay.Transactions == 0 && exceeded.Gap == nil && len(points) == 1 {
 			warned = exceeded
 		}
 	case beginsLater:
 		// They begin after every point, as after a new name or server_id. That restarts the GTIDs, so those show nothing.
-		u.Text += fmt.Sprintf(", but %s transactions up to %s; no backup has a position there", have, Clock(end.time))
+		u.Text += fmt.Sprintf(", but %s transactions up to %s; no backup has a position there", have, logs.Clock(end.Time))
 		warned = points[0]
 	case isCovered:
 		u.Text += ": no GTID there is later than the restorable point"
@@ -111,26 +108,26 @@ func (f *Folder) Unapplied(ctx context.Context, p *Point) string {
 		return ""
 	}
 
-	var own *Sequence
+	var own *logs.Sequence
 	ownRun := 0
 	if len(p.run) > 0 {
 		own, ownRun = f.locate(ctx, p.run[0])
 	}
 
 	for _, s := range f.sequences(ctx) {
-		for i, r := range slices.Backward(s.runs) {
-			if len(r.written()) == 0 || s == own && i < ownRun {
+		for i, r := range slices.Backward(s.Runs) {
+			if len(r.Written()) == 0 || s == own && i < ownRun {
 				continue
 			}
 
-			end := r.end(ctx)
-			isLater := end.time.After(p.Time().Estimate())
-			if order, ok := compareOffsets(end.at, p.End()); s == own { // the time of a dump may be in another zone
+			end := r.End(ctx)
+			isLater := end.Time.After(p.Time().Estimate())
+			if order, ok := end.At.Compare(p.End()); s == own { // the time of a dump may be in another zone
 				isLater = i > ownRun || ok && order > 0
 			}
 			if isLater && (s == own || !f.isOfOtherServer(ctx, s, r, p)) {
-				return fmt.Sprintf("%s in %s %s later transactions, up to %s, and %s not continue %s", r.describe(), r.last().Directory(),
-					prose.Either(r.isSeveral(), "have", "has"), Clock(end.time), prose.Either(r.isSeveral(), "do", "does"), p.Backup.Name)
+				return fmt.Sprintf("%s in %s %s later transactions, up to %s, and %s not continue %s", r.Describe(), r.Last().Directory(),
+					prose.Either(r.IsSeveral(), "have", "has"), logs.Clock(end.Time), prose.Either(r.IsSeveral(), "do", "does"), p.Backup.Name)
 			}
 		}
 	}
@@ -138,12 +135,12 @@ func (f *Folder) Unapplied(ctx context.Context, p *Point) string {
 }
 
 // isOfOtherServer reports whether the contents show that a run of some sequence has nothing to do with a point.
-func (f *Folder) isOfOtherServer(ctx context.Context, s *Sequence, r logRun, p *Point) bool {
+func (f *Folder) isOfOtherServer(ctx context.Context, s *logs.Sequence, r logs.Run, p *Point) bool {
 	b := p.Backup
 
 	// Two servers that replicate from each other need different IDs. The nodes of a Galera cluster do not.
-	if len(p.run) > 0 && p.run.serverID() == r.serverID() && !b.isOfGalera() {
-		if r[0].Created.Before(p.run.lastEvent(ctx)) {
+	if len(p.run) > 0 && p.run.ServerID() == r.ServerID() && !b.isOfGalera() {
+		if r[0].Created.Before(p.run.LastEvent(ctx)) {
 			return true
 		}
 	}
@@ -158,25 +155,13 @@ func (f *Folder) isOfOtherServer(ctx context.Context, s *Sequence, r logRun, p *
 			return true
 		}
 	}
-	return changesOnlyOthers(ctx, r.from(ctx, 0), b)
+	return b.subject().IsForeignTo(ctx, r.All(ctx))
 }
 
-func (p *Point) reach() reach {
+func (p *Point) reach() logs.Reach {
 	r := p.Backup.reach()
-	for key, number := range p.replayed {
-		r[key] = max(r[key], number)
-	}
+	r.Merge(p.replayed)
 	return r
-}
-
-// covers reports whether r has all transactions of other, which has some.
-func (r reach) covers(other reach) bool {
-	for key, number := range other {
-		if number > r[key] {
-			return false
-		}
-	}
-	return len(other) > 0
 }
 
 // Junction says how the logs were joined to a backup that states a position in those of another server, and is "" otherwise.
@@ -186,12 +171,12 @@ func (p *Point) Junction() string {
 		return ""
 	}
 	return fmt.Sprintf("%s is continued by GTID, at %s:%d of server_id %d. If that is another server, both must hold the same data, "+
-		"without replication filters", b.Name, b.Position.File, b.Position.Offset, p.Replay.Logs[0].serverID)
+		"without replication filters", b.Name, b.Position.File, b.Position.Offset, p.Replay.Logs[0].ServerID)
 }
 
 // lacksReplicatedWrites reports whether the replayed logs never had what the server of the backup has received from a source.
 func (p *Point) lacksReplicatedWrites() bool {
-	if at := p.Backup.placement; at.isOwn && len(p.Backup.origin.applied) == 1 && p.Backup.origin.applied.HasServer(at.start.serverID) {
+	if at := p.Backup.placement; at.isOwn && len(p.Backup.origin.applied) == 1 && p.Backup.origin.applied.HasServer(at.start.ServerID) {
 		return false // no server is its own source, so it was rebuilt from its replica
 	}
 	return p.Replay.Transactions > 0 && !p.Backup.isOfGalera() && !binlog.ParseGTIDState(p.Backup.Position.GTIDs).Includes(p.Backup.origin.applied)
@@ -200,3 +185,37 @@ func (p *Point) lacksReplicatedWrites() bool {
 // Doubt says why logs that have the position of the backup may be another server's, "" if nothing suggests that.
 // They are used only for a backup that a flag names.
 func (p *Point) Doubt() string { return p.Backup.placement.doubt.clause }
+
+// UnreadLogs returns the gap of the logs that MariaDB writes with binlog_storage_engine=innodb, nil if the paths have none.
+func (f *Folder) UnreadLogs(ctx context.Context) *logs.Gap {
+	names := lists.Map(f.innoDBLogs, func(e *pathlist.Entry) string { return path.Base(cleanPath(e)) })
+	for _, server := range f.Servers() {
+		if !HasWriteSetCache(ctx, server) { // the server refuses that log with Galera
+			names = append(names, innoDBLogsOfServer(ctx, server)...)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	first, last := slices.Min(names), slices.Max(names)
+	text := first + prose.If(last != first, " to %s", last) + " cannot be read: logs of binlog_storage_engine=innodb are not supported"
+	return &logs.Gap{Log: first, Text: text, IsLimit: true, IsUnsupported: true}
+}
+
+// NamesInLogs returns the databases and tables that the gaps and the notes on the logs name.
+func (f *Folder) NamesInLogs() (names []analyze.Name) {
+	for _, s := range f.Series {
+		gaps := lists.Map(s.Periods, func(p Period) *logs.Gap { return p.Gap })
+		if s.Point != nil {
+			gaps = append(gaps, s.Point.Gap)
+		}
+		if s.Point != nil && s.Point.Replay.Filtered != nil {
+			names = append(names, logs.NamesOf(*s.Point.Replay.Filtered)...)
+		}
+		for _, g := range lists.Where(gaps, func(g *logs.Gap) bool { return g != nil }) {
+			names = append(names, g.Names...)
+		}
+	}
+	return names
+}

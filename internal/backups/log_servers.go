@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
@@ -42,7 +43,7 @@ func HasWriteSetCache(ctx context.Context, e *pathlist.Entry) bool {
 
 // logsOfServers returns the logs of each server that may continue a backup. Without a target, the nodes of a cluster have
 // a plan of their own that rolls a backup forward.
-func (f *Folder) logsOfServers(ctx context.Context) (all [][]*Log) {
+func (f *Folder) logsOfServers(ctx context.Context) (all [][]*logs.Log) {
 	servers := f.Servers()
 	if !f.Target.IsSet() && (len(servers) != 1 || HasWriteSetCache(ctx, servers[0])) {
 		return nil
@@ -56,12 +57,12 @@ func (f *Folder) logsOfServers(ctx context.Context) (all [][]*Log) {
 	return all
 }
 
-func (f *Folder) allLogs(ctx context.Context) []*Log {
+func (f *Folder) allLogs(ctx context.Context) []*logs.Log {
 	return slices.Concat(f.Logs, slices.Concat(f.logsOfServers(ctx)...))
 }
 
 // findPoint returns the newest point of some backups, nil if they have none.
-func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
+func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*logs.Log) *Point {
 	p := f.followAllLogs(ctx, newestFirst, archived)
 	if p != nil && !p.Reached && p.Backup.System() == "galera" { // logs that were not read may continue it
 		p.Gap = cmp.Or(f.UnreadLogs(ctx), p.Gap)
@@ -71,7 +72,7 @@ func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived 
 
 // followAllLogs counts the logs in a data directory only if they continue one of the backups: the server may have purged
 // its logs, or be another one, and neither is a fault of the backups.
-func (f *Folder) followAllLogs(ctx context.Context, newestFirst []*Backup, archived []*Log) *Point {
+func (f *Folder) followAllLogs(ctx context.Context, newestFirst []*Backup, archived []*logs.Log) *Point {
 	base := f.newestOf(ctx, newestFirst, archived)
 	if base == nil {
 		return nil
@@ -95,8 +96,26 @@ func (f *Folder) followAllLogs(ctx context.Context, newestFirst []*Backup, archi
 	case len(further) == 0:
 		return base
 	case slices.ContainsFunc(further, func(p *Point) bool { return p.Replay.End != further[0].Replay.End }):
-		base.Gap = &Gap{Text: "the logs of several data directories continue " + base.Backup.Name + "; pass only that of its server"}
+		base.Gap = &logs.Gap{Text: "the logs of several data directories continue " + base.Backup.Name + "; pass only that of its server"}
 		return base
 	}
 	return further[0]
+}
+
+// sequences returns those of all logs that may continue a backup.
+func (f *Folder) sequences(ctx context.Context) []*logs.Sequence {
+	if binlogs := f.allLogs(ctx); len(binlogs) != f.sequencedLogs {
+		f.sequenced, f.sequencedLogs = logs.Sequences(ctx, binlogs), len(binlogs)
+	}
+	return f.sequenced
+}
+
+// locate returns the sequence of a log and the index of its run. The sequence is nil if the log is.
+func (f *Folder) locate(ctx context.Context, l *logs.Log) (*logs.Sequence, int) {
+	for _, s := range f.sequences(ctx) {
+		if at := s.IndexOfRun(l); at >= 0 {
+			return s, at
+		}
+	}
+	return nil, 0
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
@@ -88,43 +89,6 @@ func (b *Backup) isOfGalera() bool {
 	return b.Summary != nil && b.Summary.IsGalera || b.Verdict != nil && b.Verdict.History != ""
 }
 
-// A reach has the highest transaction number of each domain of MariaDB, or of each source of MySQL.
-type reach map[stream]uint64
-
-type stream struct {
-	domain uint32
-	uuid   string
-}
-
-func reachOf(state binlog.GTIDState, set binlog.GTIDSet) reach {
-	r := reach{}
-	for domain, g := range state {
-		r[stream{domain: domain}] = g.Sequence
-	}
-	for uuid, intervals := range set {
-		r[stream{uuid: uuid}] = uint64(intervals[len(intervals)-1].Last)
-	}
-	return r
-}
-
-func (b *Backup) reach() reach {
-	return reachOf(b.origin.state.WithLater(b.origin.applied), binlog.ParseGTIDSet(b.origin.set))
-}
-
-func (r reach) add(x transaction) {
-	if x.HasGTID {
-		r[stream{domain: x.GTID.Domain}] = x.GTID.Sequence
-	} else if key := (stream{uuid: x.Source.UUID}); key.uuid != "" {
-		r[key] = max(r[key], uint64(x.Source.Number))
-	}
-}
-
-// exceeds reports whether r has transactions that other lacks. It is false if they have nothing in common.
-func (r reach) exceeds(other reach) bool {
-	isRelated, hasMore := false, false
-	for key, number := range r {
-		isRelated = isRelated || other[key] > 0
-		hasMore = hasMore || number > other[key]
-	}
-	return isRelated && hasMore
+func (b *Backup) reach() logs.Reach {
+	return logs.ReachOf(b.origin.state.WithLater(b.origin.applied), binlog.ParseGTIDSet(b.origin.set))
 }

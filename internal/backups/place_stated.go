@@ -7,25 +7,26 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
 
 // placeAsStated tests the file position that a backup states against the logs of one server.
-func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (placement, bool) {
+func (b *Backup) placeAsStated(ctx context.Context, w logs.Run, all []*logs.Log) (placement, bool) {
 	o := b.origin
 	if o.isOfSource || o.set != "" { // placeByGTID tests these
 		return placement{}, false
 	}
 
-	l := w.named(ctx, o.position.File)
-	if l == nil || !l.hasHeader {
+	l := w.Named(ctx, o.position.File)
+	if l == nil || !l.HasHeader {
 		return placement{}, false
 	}
 
 	// If there is no other place, the replay makes the same test, and the log is read only once.
-	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.HasServer(w.serverID())
+	hasOwnGTIDs := len(o.state) == 0 || len(o.state) == 1 && o.state.HasServer(w.ServerID())
 	isOnlyPlace := len(w) == len(all) && len(o.applied) == 0 && hasOwnGTIDs
 	position := o.position
 	if !isOnlyPlace {
@@ -38,10 +39,10 @@ func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (place
 	p := newPlacement(position, l, w, all)
 	p.isOwn = true
 	isConfirmed := position.GTIDs != "" && position == o.position
-	p.isUnproven = !isConfirmed && position.Offset <= l.firstOffset
+	p.isUnproven = !isConfirmed && l.HasNoTransactionBefore(position.Offset)
 
 	// Two quiet servers can be at the same GTID, too.
-	isSuspect := b.HasTime && b.endedLongBefore(l.Created) && changesOnlyOthers(ctx, w.from(ctx, l.number), b)
+	isSuspect := b.HasTime && b.endedLongBefore(l.Created) && b.subject().IsForeignTo(ctx, w.From(ctx, l))
 	if p.isUnproven || position != o.position || isSuspect {
 		p.doubt = b.whyNotOwn(ctx, l, w)
 	}
@@ -49,39 +50,39 @@ func (b *Backup) placeAsStated(ctx context.Context, w logRun, all []*Log) (place
 }
 
 // positionIn returns the stated position with the GTIDs that a log has there. ok is false if they contradict the backup.
-func (b *Backup) positionIn(ctx context.Context, l *Log) (position mariabackup.LogPosition, ok bool) {
+func (b *Backup) positionIn(ctx context.Context, l *logs.Log) (position mariabackup.LogPosition, ok bool) {
 	position = b.origin.position
-	at := l.probe(ctx, position.Offset)
-	if !at.isBoundary || position.GTIDs == "" || at.state.IsAt(position.GTIDs) {
-		return position, at.isBoundary
+	at := l.Probe(ctx, position.Offset)
+	if !at.IsBoundary || position.GTIDs == "" || at.State.IsAt(position.GTIDs) {
+		return position, at.IsBoundary
 	}
-	if !b.IsPhysical() || at.state == nil || b.Record.IsOfReplica && b.origin.applied.HasServer(l.serverID) {
+	if !b.IsPhysical() || at.State == nil || b.Record.IsOfReplica && b.origin.applied.HasServer(l.ServerID) {
 		return position, false
 	}
 
 	// mariadb-backup records gtid_current_pos. That is the GTID of the log only where the server itself has written a higher
 	// number than gtid_slave_pos has, whose rows survive a promotion and RESET MASTER (measured with MariaDB 10.11).
 	for domain, recorded := range b.origin.state {
-		logged := at.state[domain]
-		isOutrun := logged.Server == l.serverID && logged.Sequence > recorded.Sequence
-		mayBeRow := recorded.Server != l.serverID || b.origin.applied[domain] == recorded
+		logged := at.State[domain]
+		isOutrun := logged.Server == l.ServerID && logged.Sequence > recorded.Sequence
+		mayBeRow := recorded.Server != l.ServerID || b.origin.applied[domain] == recorded
 		if logged != recorded && (isOutrun || !mayBeRow) {
 			return position, false
 		}
 	}
-	position.GTIDs = at.state.String()
-	return position, !b.Time.IsBefore(at.last)
+	position.GTIDs = at.State.String()
+	return position, !b.Time.IsBefore(at.Last)
 }
 
 // whyNotOwn looks for evidence against a log that only its name and an offset connect with a backup.
-func (b *Backup) whyNotOwn(ctx context.Context, l *Log, w logRun) doubt {
-	release := releaseNumber.FindString(b.Server)
+func (b *Backup) whyNotOwn(ctx context.Context, l *logs.Log, w logs.Run) doubt {
+	release := logs.ReleaseIn(b.Server)
 	switch {
-	case release != "" && l.version != "" && release != l.version:
-		return doubt{clause: fmt.Sprintf("%s is of release %s, and %s of %s", l.Name, l.version, b.Name, release)}
+	case release != "" && l.Version != "" && release != l.Version:
+		return doubt{clause: fmt.Sprintf("%s is of release %s, and %s of %s", l.Name, l.Version, b.Name, release)}
 	case b.HasTime && !b.mayHaveRunDuring(l, w):
 		return doubt{clause: l.Name + " was not open when " + b.Name + " was made"}
-	case changesOnlyOthers(ctx, w.from(ctx, l.number), b):
+	case b.subject().IsForeignTo(ctx, w.From(ctx, l)):
 		return doubt{clause: "the logs from " + l.Name + " on change no database of " + b.Name}
 	case b.mayPredate(w):
 		return b.resetDoubt(w)
@@ -100,10 +101,10 @@ func (b *Backup) longestRun() time.Duration {
 }
 
 // mayHaveRunDuring reports whether a log was open during the run of a backup, in any time zone that the backup may mean.
-func (b *Backup) mayHaveRunDuring(l *Log, w logRun) bool {
-	next := lists.First(w, func(other *Log) bool { return other.number > l.number && !other.Created.Before(l.Created) })
+func (b *Backup) mayHaveRunDuring(l *logs.Log, w logs.Run) bool {
+	next := w.NextBegun(l)
 	for end := range b.Time.Meanings() {
-		hadBegun := l.startedAt == 0 || !end.Before(l.Created)
+		hadBegun := l.StartedAt == 0 || !end.Before(l.Created)
 		if hadBegun && (next == nil || !end.Add(-b.longestRun()).After(next.Created)) {
 			return true
 		}
@@ -112,11 +113,11 @@ func (b *Backup) mayHaveRunDuring(l *Log, w logRun) bool {
 }
 
 // mayPredate reports whether the very first log of a server may be newer than a backup. After a reset, all positions and GTIDs recur.
-func (b *Backup) mayPredate(w logRun) bool {
-	return b.HasTime && w[0].number == 1 && w[0].Created.After(b.Time.Earliest())
+func (b *Backup) mayPredate(w logs.Run) bool {
+	return b.HasTime && w.BeginsWithFirstLog() && w[0].Created.After(b.Time.Earliest())
 }
 
-func (b *Backup) resetDoubt(w logRun) doubt {
+func (b *Backup) resetDoubt(w logs.Run) doubt {
 	if b.Time.IsBefore(w[0].Created) {
 		return doubt{clause: fmt.Sprintf("%s was started after %s was made, as by RESET MASTER", w[0].Name, b.Name)}
 	}
@@ -127,8 +128,8 @@ func (b *Backup) resetDoubt(w logRun) doubt {
 // nearestOwn drops the servers whose logs have the stated position too, but lie further from the backup than others that have it.
 func (f *Folder) nearestOwn(b *Backup, found []placement) []placement {
 	nearness := func(p placement) int {
-		return slices.Max(lists.Map(p.run.copiesOf(p.start.number), func(l *Log) int {
-			words := l.folderWords()
+		return slices.Max(lists.Map(p.run.CopiesOf(p.start), func(l *logs.Log) int {
+			words := folderWords(l)
 			if slices.ContainsFunc(f.Backups, func(other *Backup) bool { return other.sharedWords(words) > b.sharedWords(words) }) {
 				return -1 // they are beside another job
 			}
@@ -144,13 +145,13 @@ func (f *Folder) nearestOwn(b *Backup, found []placement) []placement {
 func (b *Backup) withoutAbandonedBranches(ctx context.Context, found []placement) []placement {
 	own := lists.First(found, func(p placement) bool { return p.isOwn })
 	return lists.Where(found, func(p placement) bool {
-		if p.isOwn || binlog.ParseGTIDState(p.position.GTIDs).HasServer(own.start.serverID) {
+		if p.isOwn || binlog.ParseGTIDState(p.position.GTIDs).HasServer(own.start.ServerID) {
 			return true
 		}
 
 		// The source of a running replica goes on after the replica's local statements.
-		at := own.start.probe(ctx, own.position.Offset)
-		hasEnded := !p.run.end(ctx).time.After(cmp.Or(at.last, own.start.Created))
-		return !at.hasWrites && (!at.state.HasServer(own.start.serverID) || !hasEnded)
+		at := own.start.Probe(ctx, own.position.Offset)
+		hasEnded := !p.run.End(ctx).Time.After(cmp.Or(at.Last, own.start.Created))
+		return !at.HasWrites && (!at.State.HasServer(own.start.ServerID) || !hasEnded)
 	})
 }

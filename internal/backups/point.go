@@ -5,45 +5,46 @@ import (
 	"context"
 	"path"
 	"strconv"
-	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
-	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A Point is a state of the database that can be restored: a backup, and the transactions that logs add to it.
 type Point struct {
 	Backup  *Backup
-	Replay  Replay
-	Gap     *Gap // ends the replay; nil if the logs or the target do
-	Reached bool // the user's target
+	Replay  logs.Replay
+	Gap     *logs.Gap // ends the replay; nil if the logs or the target do
+	Reached bool      // the user's target
 
-	run      logRun // has the position of the backup, or later ones; nil if none does
-	restart  *Gap   // at the end of the run, nil unless a later one has transactions
-	replayed reach
+	run      logs.Run  // has the position of the backup, or later ones; nil if none does
+	restart  *logs.Gap // at the end of the run, nil unless a later one has transactions
+	replayed logs.Reach
+	writes   logs.Writes
 }
 
 // newestOf takes the newest good backup, unless an older one has logs of another name that reach further.
-func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log) (best *Point) {
+func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*logs.Log) (best *Point) {
 	target := &f.Target
 	unfollowed := map[string]bool{}
 	for _, l := range all {
-		unfollowed[l.series] = true
+		unfollowed[l.Series()] = true
 	}
 	for _, b := range newestFirst {
-		series, _ := binlog.SplitName(b.Position.File)
+		series := b.offset().Series()
 		if best != nil && (best.Reached || !unfollowed[series]) || !b.IsGood() {
 			continue
 		}
-		stated := SeriesOf(b.origin.position.File)
+		stated := logs.SeriesOf(b.origin.position.File)
 		f.Place(ctx, b)
-		series, _ = binlog.SplitName(b.Position.File)
-		order, ok := target.compareBackup(b)
+		series = b.offset().Series()
+		order, ok := b.compareWith(target)
 		if !ok || order > 0 {
 			continue
 		}
@@ -52,12 +53,12 @@ func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log
 		if unfollowed[series] && !p.Reached {
 			delete(unfollowed, series)
 			delete(unfollowed, stated) // Place has compared them
-			p = followChecked(ctx, b, p.run, target, f.newDecoderCheck(b)).point()
+			p = b.follow(ctx, p.run, target, f.newDecoderCheck(b))
 		}
 
 		if len(p.run) > 0 {
 			s, at := f.locate(ctx, p.run[0])
-			p.restart = s.restartAfter(ctx, at)
+			p.restart = s.RestartAfter(ctx, at)
 		}
 		if !p.Reached && p.Replay.Transactions == 0 {
 			p.Gap = cmp.Or(p.Gap, b.placement.gap)
@@ -70,10 +71,6 @@ func (f *Folder) newestOf(ctx context.Context, newestFirst []*Backup, all []*Log
 		}
 	}
 	return best
-}
-
-func (f *follower) point() *Point {
-	return &Point{Backup: f.backup, Replay: f.accepted, Gap: f.gap, Reached: f.reached, run: f.run, replayed: f.replayed}
 }
 
 // Time returns when the database was in this state.
@@ -105,11 +102,8 @@ func (b *Backup) Describe() string {
 	if b.Verdict != nil && b.Verdict.Reach != "" {
 		return b.Verdict.Reach
 	}
-	return describePosition(b.Position)
+	return logs.DescribePosition(b.Position)
 }
-
-// Clock is DescribeTime for an instant.
-func Clock(t time.Time) string { return DescribeTime(wallclock.Instant(t)) }
 
 // DescribeTime writes a time as all screens about backups do.
 func DescribeTime(t wallclock.Time) string {
@@ -156,8 +150,8 @@ func (p *Point) Caveat() string {
 	// and a dump does not state its options.
 	b := p.Backup
 	statesOnlySet := b.Kind == Dump && b.origin.set != "" && b.origin.position.File == ""
-	if statesOnlySet && p.Replay.Transactions > 0 && p.Replay.first.Before(b.Time.Latest()) {
-		was := prose.Either(b.Time.IsAfter(p.Replay.first), "was", "may have been")
+	if statesOnlySet && p.Replay.Transactions > 0 && p.Replay.FirstTime.Before(b.Time.Latest()) {
+		was := prose.Either(b.Time.IsAfter(p.Replay.FirstTime), "was", "may have been")
 		return "the server " + was + " written to during " + b.Name + ", which states only a GTID set. That is its position only if mysqldump 8.0.32 or later " +
 			"made it with --single-transaction, or any with --lock-all-tables"
 	}
@@ -172,11 +166,11 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 	if p.Gap != nil {
 		r.Names = p.Gap.Names
 	}
-	r.EndsInOpenLog = p.Replay.endsInOpenLog
+	r.EndsInOpenLog = p.Replay.EndsInOpenLog
 	if len(p.Replay.Logs) > 0 {
-		r.Decoding = prose.Either(p.Replay.filtered != nil, analyze.FilteredDecoding, analyze.PlainDecoding)
+		r.Decoding = prose.Either(p.Replay.Filtered != nil, analyze.FilteredDecoding, analyze.PlainDecoding)
 	}
-	r.Logs = lists.Map(p.Replay.Logs, func(l *Log) analyze.KeptFile { return locateFile(l.Entry, l.compressions) })
+	r.Logs = lists.Map(p.Replay.Logs, func(l *logs.Log) analyze.KeptFile { return locateFile(l.Entry, l.Compressions) })
 	if b := p.Backup; b.Kind == Dump {
 		r.Dump = &analyze.KeptDump{
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
@@ -219,7 +213,34 @@ func locateFile(e *pathlist.Entry, compressions []string) analyze.KeptFile {
 		}
 	}
 	if len(compressions)+len(e.LaterParts) > 0 {
-		kept.Packings = append(kept.Packings, analyze.Packing{Compressions: compressions, Member: compressionSuffix.ReplaceAllString(path.Base(e.Member), "")})
+		kept.Packings = append(kept.Packings, analyze.Packing{Compressions: compressions, Member: pathlist.DecompressedName(e.Member)})
 	}
 	return kept
+}
+
+// newDecoderCheck returns nil if lastwrite itself applies the logs to a backup. It reads no dump with files for each table.
+func (f *Folder) newDecoderCheck(b *Backup) *rowlog.DecoderCheck {
+	if f.ForRows && !f.ForRestore && (b.Kind != Dump || !b.IsDir) {
+		return nil
+	}
+	return &rowlog.DecoderCheck{}
+}
+
+// End returns the position in the logs after the last transaction.
+func (p *Point) End() logs.Offset {
+	end := cmp.Or(p.Replay.End, p.Backup.Position)
+	return logs.Offset{Log: end.File, Bytes: end.Offset}
+}
+
+// Remainder returns the logs after the point.
+func (p *Point) Remainder() *logs.Remainder {
+	return &logs.Remainder{Run: p.run, Start: p.End(), Restart: p.restart}
+}
+
+// ContinuedTo returns the point that the same backup and logs reach at a later place.
+func (p *Point) ContinuedTo(ctx context.Context, end logs.Offset) *Point {
+	target := logs.TargetAt(end)
+	continued := p.Backup.follow(ctx, p.run, &target, nil)
+	continued.restart = p.restart
+	return continued
 }

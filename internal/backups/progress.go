@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
@@ -46,11 +47,11 @@ func (o origin) progress(source mariabackup.LogPosition, isOfReplica bool) *prog
 	case len(state) > 0:
 		return &progress{byGTID, "GTID " + state.String(), isOfReplica}
 	case source.File != "":
-		return &progress{bySourceFile, describePosition(source), true}
+		return &progress{bySourceFile, logs.DescribePosition(source), true}
 	case o.set != "":
 		return &progress{byGTID, "GTID " + o.set, isOfReplica}
 	case o.position.File != "":
-		return &progress{byOwnFile, describePosition(o.position), isOfReplica}
+		return &progress{byOwnFile, logs.DescribePosition(o.position), isOfReplica}
 	}
 	return &progress{}
 }
@@ -121,7 +122,7 @@ func progressOfReplica(ctx context.Context, dir fs.FS) *progress {
 			return &progress{isOfReplica: hasRelayLog}
 		}
 		for _, row := range rows {
-			if name := strings.Trim(row["Master_log_name"], "'"); SeriesOf(name) != "" {
+			if name := strings.Trim(row["Master_log_name"], "'"); logs.SeriesOf(name) != "" {
 				positions = append(positions, name+":"+row["Master_log_pos"])
 			}
 		}

@@ -6,16 +6,17 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/wesql"
 )
 
@@ -30,21 +31,16 @@ func (p *Point) Provenance(ctx context.Context) (analyze.Provenance, []analyze.N
 func (p *Point) describeServer() string {
 	b := p.Backup
 	var parts []string
-	if release := releaseNumber.FindString(b.Server); release != "" {
+	if release := logs.ReleaseIn(b.Server); release != "" {
 		parts = append(parts, prose.Either(strings.Contains(b.Server, "MariaDB"), "MariaDB ", "MySQL ")+release)
 	}
 	if l := cmp.Or(append(slices.Clip(p.Replay.Logs), b.placement.start)...); l != nil {
-		parts = append(parts, fmt.Sprint("server_id ", l.serverID))
+		parts = append(parts, fmt.Sprint("server_id ", l.ServerID))
 	}
 	if b.cluster() != "" {
 		parts = append(parts, "cluster "+b.cluster())
 	}
 	return strings.Join(parts, ", ")
-}
-
-// DescribeServer names the writer of a log.
-func (l *Log) DescribeServer() string {
-	return fmt.Sprintf("%s %s, server_id %d", prose.Either(l.before != nil, "MariaDB", "MySQL"), l.version, l.serverID)
 }
 
 func (p *Point) describeBackup() string {
@@ -63,7 +59,7 @@ func (p *Point) describeLogs() string {
 	if r.Transactions == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("%s to %s", Offset{r.Logs[0].Name, r.Start}, p.End())
+	text := fmt.Sprintf("%s to %s", logs.Offset{Log: r.Logs[0].Name, Bytes: r.Start}, p.End())
 	if p.Backup.isMoved() {
 		text += fmt.Sprintf("; the position that the backup records, %s, does not match its data", p.Backup.recorded())
 	}
@@ -77,8 +73,8 @@ func (p *Point) Origin() replay.Origin {
 	o.IsMySQL = b.origin.set != "" || b.Server != "" && !strings.Contains(b.Server, "MariaDB")
 
 	if n := len(p.Replay.Logs); n > 0 {
-		l, last := p.Replay.Logs[n-1], p.Replay.last
-		o.ServerID, o.IsMySQL, o.Start, o.GTID = l.serverID, l.before == nil, last.Start, last.GTIDText()
+		l, last := p.Replay.Logs[n-1], p.Replay.Last
+		o.ServerID, o.IsMySQL, o.Start, o.GTID = l.ServerID, !l.IsOfMariaDB(), last.Start, last.GTIDText()
 		return o
 	}
 	if b.Server == "" && b.origin.set == "" && b.Position.GTIDs == "" { // the check differs by product
@@ -87,7 +83,7 @@ func (p *Point) Origin() replay.Origin {
 
 	o.GTID = b.origin.set
 	if start := b.placement.start; start != nil {
-		o.ServerID = start.serverID
+		o.ServerID = start.ServerID
 	}
 	if b.Kind == Dump || b.placement.start != nil { // see positionIn
 		o.GTID = cmp.Or(o.GTID, b.Position.GTIDs)
@@ -102,18 +98,8 @@ func OriginOfServer(ctx context.Context, e *pathlist.Entry) replay.Origin {
 	}
 
 	// A start on the copy adds a log that the live server lacks, so the mark is the last transaction.
-	// Relay logs have the positions of another server.
-	logs := lists.Where(LogsOfServer(ctx, e), func(l *Log) bool { return l.before != nil && !strings.Contains(l.series, "relay") })
-	slices.SortStableFunc(logs, func(a, b *Log) int { return cmp.Or(b.Created.Compare(a.Created), cmp.Compare(b.number, a.number)) })
-	for _, l := range logs {
-		var last transaction
-		_, _ = l.walkEvents(ctx, func(*binlog.Event) {}, func(x transaction) bool { // a transaction before any damage is a mark too
-			last = x
-			return true
-		})
-		if last.End > 0 {
-			return replay.Origin{ServerID: l.serverID, Log: l.Name, Start: last.Start, End: last.End, GTID: last.GTIDText()}
-		}
+	if x := logs.LastTransaction(ctx, lists.Where(LogsOfServer(ctx, e), (*logs.Log).IsOfMariaDB)); x.Log != nil {
+		return replay.Origin{ServerID: x.Log.ServerID, Log: x.Log.Name, Start: x.Start, End: x.End, GTID: x.GTIDText()}
 	}
 	return replay.Origin{}
 }
@@ -137,5 +123,21 @@ func serverUUID(ctx context.Context, e *pathlist.Entry) string {
 	return wesql.ParseAutoConf("auto.cnf", text).UUID
 }
 
-// ServerID returns that of the server that wrote the log.
-func (l *Log) ServerID() uint32 { return l.serverID }
+// DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first gap.
+func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
+	p.describeBoundary(ctx, set, math.MaxUint64)
+	if set.LeftOutCount > 1 {
+		set.LeftOut += ", and " + prose.Count(set.LeftOutCount-1, "later transaction")
+	}
+}
+
+// describeBoundary reads until it has counted limit transactions after the point.
+func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, limit uint64) {
+	set.Server, set.Backup, set.LogRange = p.describeServer(), p.describeBackup(), p.describeLogs()
+	if !p.Reached { // no later transaction can be replayed
+		limit = 0
+	}
+
+	b := p.Remainder().Boundary(ctx, p.Replay.Last, limit)
+	set.LastIn, set.LeftOut, set.LeftOutCount, set.Names = b.LastIn, b.LeftOut, b.LeftOutCount, b.Names.List
+}

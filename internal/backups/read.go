@@ -6,12 +6,10 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"os"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/kit/interrupt"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
@@ -62,53 +60,6 @@ func (b *Backup) ReadLogDefects(ctx context.Context) []mariabackup.Defect {
 	return b.Defects
 }
 
-// read passes the decompressed content of a file to use.
-func read(ctx context.Context, e *pathlist.Entry, use func(content io.Reader, compressions []string) error) error {
-	files, err := e.In.Files(ctx)
-	if err != nil {
-		return err
-	}
-	f, err := files.Open(e.Member)
-	if err != nil {
-		return err
-	}
-	open := files.Open
-	if e.IsArgument() {
-		open = func(name string) (fs.File, error) { return os.Open(name) }
-	}
-	joined := &splitFile{current: f, later: e.LaterParts, open: open}
-	defer joined.close()
-	content, compressions, err := source.Decompress(interrupt.Reader(ctx, joined))
-	if err != nil {
-		return err
-	}
-	defer content.Close()
-	return use(content, compressions)
-}
-
-// A splitFile reads the parts of a file one after the other.
-type splitFile struct {
-	current fs.File
-	later   []string
-	open    func(name string) (fs.File, error)
-}
-
-func (s *splitFile) Read(p []byte) (int, error) {
-	n, err := s.current.Read(p)
-	if err != io.EOF || len(s.later) == 0 {
-		return n, err
-	}
-	next, err := s.open(s.later[0])
-	if err == nil {
-		s.close()
-		s.current = next
-		s.later = s.later[1:]
-	}
-	return n, err
-}
-
-func (s *splitFile) close() { s.current.Close() }
-
 // ReadDump reads an SQL dump to its end.
 func (b *Backup) ReadDump(ctx context.Context) {
 	b.Summary = &sqldump.Summary{}
@@ -116,7 +67,7 @@ func (b *Backup) ReadDump(ctx context.Context) {
 	if b.IsDir {
 		err = b.readDumpDirectory(ctx)
 	} else {
-		err = read(ctx, b.Entry, func(content io.Reader, compressions []string) (err error) {
+		err = b.Entry.Read(ctx, func(content io.Reader, compressions []string) (err error) {
 			b.compressions = compressions
 			b.Summary, err = sqldump.Read(content)
 			return err

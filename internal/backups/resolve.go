@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -49,18 +50,18 @@ type Option struct {
 // A candidate is a point, and the evidence about its server.
 type candidate struct {
 	*Point
-	sequence *Sequence // has the position of the backup; nil if none has
-	runIndex int       // in that
+	sequence *logs.Sequence // has the position of the backup; nil if none has
+	runIndex int            // in that
 
 	followed *Point // with all logs, even if the need ignores them; nil until it is needed
 }
 
 // ownRun returns the run that has the position of the backup, nil if none has.
-func (c *candidate) ownRun() logRun {
+func (c *candidate) ownRun() logs.Run {
 	if c.sequence == nil {
 		return nil
 	}
-	return c.sequence.runs[c.runIndex]
+	return c.sequence.Runs[c.runIndex]
 }
 
 // sharesRunWith reports whether the positions of two candidates are known to be in the same logs.
@@ -177,17 +178,19 @@ func preferring[T any](all []T, matches func(T) bool) []T {
 
 func refuse(options []*candidate, format string, args ...any) *Refusal {
 	return &Refusal{Reason: fmt.Sprintf(format, args...), Options: lists.Map(options, func(c *candidate) Option {
-		text := c.describeBackup() + prose.If(c.Replay.Transactions > 0, ", with logs up to %s", Clock(c.Replay.Time))
+		text := c.describeBackup() + prose.If(c.Replay.Transactions > 0, ", with logs up to %s", logs.Clock(c.Replay.Time))
 		return Option{Text: text, Backup: c.Backup.Name}
 	})}
 }
 
 // inLogOfTarget drops the candidates that reach a target position in another log of the same name.
 func (r *resolver) inLogOfTarget(ctx context.Context, all []*candidate) ([]*candidate, *Refusal) {
-	hasHeader := func(l *Log) bool { return l.hasHeader }
-	named := lists.Where(r.allLogs(ctx), func(l *Log) bool { return r.Target.isIn(l) && hasHeader(l) })
+	hasHeader := func(l *logs.Log) bool { return l.HasHeader }
+	named := lists.Where(r.allLogs(ctx), func(l *logs.Log) bool { return r.Target.IsIn(l) && hasHeader(l) })
 	meant := lists.Where(r.logsOfTarget(ctx), hasHeader)
-	differsFromFirst := func(logs []*Log) *Log { return lists.First(logs, func(l *Log) bool { return !l.isCopyOf(logs[0]) }) }
+	differsFromFirst := func(binlogs []*logs.Log) *logs.Log {
+		return lists.First(binlogs, func(l *logs.Log) bool { return !l.IsCopyOf(binlogs[0]) })
+	}
 	if differsFromFirst(named) == nil || len(meant) == 0 || r.isChosen(all[0].Backup) {
 		return all, nil
 	}
@@ -196,7 +199,7 @@ func (r *resolver) inLogOfTarget(ctx context.Context, all []*candidate) ([]*cand
 		return nil, refuse(all, "%s and %s are different logs, so that position is ambiguous", meant[0].Path, other.Path)
 	}
 
-	kept := lists.Where(all, func(c *candidate) bool { return slices.ContainsFunc(c.run, meant[0].isCopyOf) })
+	kept := lists.Where(all, func(c *candidate) bool { return slices.ContainsFunc(c.run, meant[0].IsCopyOf) })
 	if len(kept) == 0 {
 		return nil, refuse(nil, "%s is a position in %s, which continues no usable backup", r.Target.Text, meant[0].Path)
 	}
@@ -205,37 +208,23 @@ func (r *resolver) inLogOfTarget(ctx context.Context, all []*candidate) ([]*cand
 
 // refusePastEnd catches a mistyped offset, which would include the rest of its log.
 func (r *resolver) refusePastEnd(ctx context.Context, c *candidate) *Refusal {
-	if !slices.ContainsFunc(c.run, r.Target.isIn) {
+	end, isPast := r.Target.IsPastEnd(ctx, c.run, c.End(), c.Reached)
+	if !isPast {
 		return nil
 	}
-	l := c.run.furthest(ctx, r.Target.number)
-	if c.End() == (Offset{l.Name, r.Target.offset}) {
-		return nil
-	}
-
-	end := l.probe(ctx, r.Target.offset).end
-	if end.offset >= r.Target.offset || !end.isClosed && !c.Reached { // the copy of an open log may only be too old
-		return nil
-	}
-	return refuse(nil, "%s is past the end of that log, at byte %d; lastwrite transactions shows the positions", r.Target.Text, end.offset)
+	return refuse(nil, "%s is past the end of that log, at byte %d; lastwrite transactions shows the positions", r.Target.Text, end)
 }
 
 // refuseRecurringGTID catches a GTID that another run of the server has too, because a reset starts them again.
 func (r *resolver) refuseRecurringGTID(ctx context.Context, c *candidate) *Refusal {
-	g := r.Target.gtid
-	if g == nil || len(c.run) == 0 || r.isChosen(c.Backup) {
+	if !r.Target.IsGTIDOfMariaDB() || len(c.run) == 0 || r.isChosen(c.Backup) {
 		return nil
 	}
 
 	s, own := r.locate(ctx, c.run[0])
-	for i, other := range s.runs {
-		// The latest run is the present, so it may be meant even if it has no log from that time.
-		isBefore := i < own && other[0].before[g.Domain].Sequence >= g.Sequence
-		isPast := i < own && s.runs[own].isLive()
-		if i != own && !isBefore && !isPast && other.end(ctx).reach[stream{domain: g.Domain}] >= g.Sequence {
-			return refuse([]*candidate{c}, "the GTIDs have begun again, so %s may be in the logs of %s too; use a time, or name the backup",
-				r.Target.Text, Clock(other[0].Created))
-		}
+	if other := s.OtherRunWith(ctx, &r.Target, own); other != nil {
+		return refuse([]*candidate{c}, "the GTIDs have begun again, so %s may be in the logs of %s too; use a time, or name the backup",
+			r.Target.Text, logs.Clock(other[0].Created))
 	}
 	return nil
 }
@@ -259,15 +248,15 @@ func (r *resolver) refuseBranches(c *candidate) *Refusal {
 		c.Backup.Name)
 	for _, p := range lists.Where(branches, func(p *Point) bool { return p.Replay.Transactions > 0 }) {
 		l := p.Replay.Logs[0]
-		text := fmt.Sprintf("server_id %d in %s, up to %s", l.serverID, l.Directory(), Clock(p.Replay.Time))
-		refusal.Options = append(refusal.Options, Option{Text: text, Until: cmp.Or(p.Replay.last.GTIDText(), p.End().String())})
+		text := fmt.Sprintf("server_id %d in %s, up to %s", l.ServerID, l.Directory(), logs.Clock(p.Replay.Time))
+		refusal.Options = append(refusal.Options, Option{Text: text, Until: cmp.Or(p.Replay.Last.GTIDText(), p.End().String())})
 	}
 	return refusal
 }
 
 // refuseUnusableRival keeps a backup from winning only because the one that the user may mean cannot be used.
 func (r *resolver) refuseUnusableRival(c *candidate) *Refusal {
-	if c.Reached && r.Target.time.IsZero() {
+	if c.Reached && r.Target.Time.IsZero() {
 		return nil // the target names the server and the state
 	}
 

@@ -5,21 +5,16 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/rank"
-	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/internal/logs"
 )
 
-func (b *Backup) offset() Offset { return Offset{b.Position.File, b.Position.Offset} }
-
-// compareOffsets orders two positions. ok is false unless their logs are named alike.
-func compareOffsets(a, b Offset) (order int, ok bool) {
-	seriesA, numberA := binlog.SplitName(a.Log)
-	seriesB, numberB := binlog.SplitName(b.Log)
-	return cmp.Or(cmp.Compare(numberA, numberB), cmp.Compare(a.Bytes, b.Bytes)), numberA >= 0 && numberB >= 0 && seriesA == seriesB
+func (b *Backup) offset() logs.Offset {
+	return logs.Offset{Log: b.Position.File, Bytes: b.Position.Offset}
 }
 
 // comparePositions orders the ends of two candidates. ok is false if they may be in the logs of different servers.
 func comparePositions(a, b *candidate) (order int, ok bool) {
-	order, ok = compareOffsets(a.End(), b.End())
+	order, ok = a.End().Compare(b.End())
 	if a.sequence != nil && a.sequence == b.sequence && a.runIndex != b.runIndex {
 		return a.runIndex - b.runIndex, true
 	}
@@ -35,7 +30,7 @@ func compareCandidates(a, b *candidate) int {
 		return rank.Int(a.Reached) - rank.Int(b.Reached)
 	}
 	if order, ok := comparePositions(a, b); ok {
-		starts, _ := compareOffsets(a.Backup.offset(), b.Backup.offset())
+		starts, _ := a.Backup.offset().Compare(b.Backup.offset())
 		return cmp.Or(order, starts, Compare(a.Backup, b.Backup))
 	}
 	return cmp.Or(a.CompareTime(b.Point), Compare(a.Backup, b.Backup))

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
@@ -21,7 +22,7 @@ const (
 // ofOneServer returns the candidates of the only server that fits the request, in their order.
 func (r *resolver) ofOneServer(furthestFirst []*candidate) ([]*candidate, *Refusal) {
 	fitting := furthestFirst
-	if r.Target.IsSet() && r.Target.time.IsZero() { // a time names no server
+	if r.Target.IsSet() && r.Target.Time.IsZero() { // a time names no server
 		fitting = preferring(fitting, func(c *candidate) bool {
 			return c.Reached || c.Replay.Transactions > 0 || c.Gap != nil && c.sequence != nil
 		})
@@ -29,7 +30,7 @@ func (r *resolver) ofOneServer(furthestFirst []*candidate) ([]*candidate, *Refus
 	}
 
 	// By passing a data directory, the user has named its server.
-	fitting = preferring(fitting, func(c *candidate) bool { return c.sequence != nil && c.sequence.lastRun().isLive() })
+	fitting = preferring(fitting, func(c *candidate) bool { return c.sequence != nil && c.sequence.LastRun().IsLive() })
 
 	serverOf := r.groupByServer(furthestFirst)
 	options := lists.Map(lists.Distinct(fitting, func(c *candidate) int { return serverOf[c] }), func(server int) *candidate {
@@ -143,7 +144,7 @@ func kinshipByLogs(a, b *candidate) kinship {
 	switch {
 	case a.sequence == nil:
 		return unknownServers
-	case b.sequence == nil && b.Doubt() == "" && len(a.sequence.runs) == 1 && a.ownRun().encloses(b.Backup):
+	case b.sequence == nil && b.Doubt() == "" && len(a.sequence.Runs) == 1 && b.Backup.wouldBeIn(a.ownRun()):
 		return differentServers
 	case b.sequence == nil:
 		return unknownServers
@@ -151,7 +152,7 @@ func kinshipByLogs(a, b *candidate) kinship {
 		return sameServer
 	case a.sequence != b.sequence:
 		return differentServers
-	case !a.ownRun().last().IsOfSeries(b.ownRun().last()): // a second server with the same ID may have begun later
+	case !a.ownRun().Last().IsOfSeries(b.ownRun().Last()): // a second server with the same ID may have begun later
 		return unknownServers
 	case claimsLogs(a) && claimsLogs(b) && areTwins(a.Backup, b.Backup) && kinshipByRows(a.Backup, b.Backup) != sameServer:
 		// Equal workloads give equal offsets.
@@ -162,17 +163,16 @@ func kinshipByLogs(a, b *candidate) kinship {
 	return sameServer
 }
 
-// encloses reports whether the logs would have the position of a backup if they were its own. The last one may have grown since
+// wouldBeIn reports whether the logs would have the position of a backup if they were its own. The last one may have grown since
 // it was copied, and an older backup may be from before a reset.
-func (r logRun) encloses(b *Backup) bool {
-	p := b.Position
+func (b *Backup) wouldBeIn(r logs.Run) bool {
 	isOlder := b.HasTime && b.endedLongBefore(r[0].Created)
-	return r.has(p.File) && !isOlder && (r.last().Name != p.File || p.Offset <= r.last().storedSize)
+	return r.Encloses(b.offset()) && !isOlder
 }
 
 // replays reports whether the logs of a replica end with the same transaction as those of another point.
 func (p *Point) replays(other *Point) bool {
-	last, otherLast := p.Replay.last, other.Replay.last
-	isReplicated := last.HasGTID && last.GTID.Server != p.Replay.Logs[0].serverID
+	last, otherLast := p.Replay.Last, other.Replay.Last
+	isReplicated := last.HasGTID && last.GTID.Server != p.Replay.Logs[0].ServerID
 	return isReplicated && last.GTID == otherLast.GTID && last.Time.Equal(otherLast.Time)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
@@ -218,17 +219,17 @@ func (r *resolver) lackBeside(c, other *candidate, table sqldump.TableName) *Lac
 
 // isDefinedBetween reports whether the logs explain why a backup lacks a table of another: they remove it before the backup, or create it afterwards.
 func (r *resolver) isDefinedBetween(ctx context.Context, c, other *candidate, table sqldump.TableName) (isDefined, isKnown bool) {
-	order, _ := compareOffsets(other.Backup.offset(), c.Backup.offset())
+	order, _ := other.Backup.offset().Compare(c.Backup.offset())
 	if !c.sharesRunWith(other) || order > 0 {
 		isEarlier := order > 0 && c.sharesRunWith(other) || other.Backup.since(c.Backup) > 0
-		return isEarlier && !r.IgnoresLogs && r.definitionsInReplay(ctx, c.Point).concerns(table.Database, table.Table), false
+		return isEarlier && !r.IgnoresLogs && c.Replay.Definitions(ctx).Concerns(table.Database, table.Table), false
 	}
 
 	if other.followed == nil {
 		other.followed = other.Point
 		if r.IgnoresLogs {
-			other.followed = follow(ctx, other.Backup, other.ownRun(), &Target{}).point()
+			other.followed = other.Backup.follow(ctx, other.ownRun(), &logs.Target{}, nil)
 		}
 	}
-	return r.definitionsBetween(ctx, other.Backup, c.Backup).removes(table.Database, table.Table), other.followed.Gap == nil
+	return r.definitionsBetween(ctx, other.Backup, c.Backup).Removes(table.Database, table.Table), other.followed.Gap == nil
 }

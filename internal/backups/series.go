@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
@@ -33,7 +34,7 @@ type Series struct {
 	furthest     *Point // whether or not its backup lacks data
 	lacks        map[*Backup][]*Lack
 	standsSince  wallclock.Time // see FindStandstills
-	logs         []*Log         // the archived ones that may continue it
+	logs         []*logs.Log    // the archived ones that may continue it
 	rhythm       time.Duration  // 0 if it has none
 	extraOf      *Series        // see findExtras
 	hasFasterJob bool           // with its databases
@@ -321,15 +322,15 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 		f.placeNewest(ctx, lists.Where(s.Backups, isCandidate))
 	}
 
-	logs := f.assignLogs()
-	f.withdrawContestedLogs(logs)
+	binlogs := f.assignLogs()
+	f.withdrawContestedLogs(binlogs)
 	for _, s := range f.Series {
-		s.logs = logs[s]
+		s.logs = binlogs[s]
 		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
-		s.Point = f.findPoint(ctx, candidates, logs[s])
+		s.Point = f.findPoint(ctx, candidates, binlogs[s])
 		s.furthest = s.Point
 	}
-	dropForeignGaps(logs)
+	dropForeignGaps(binlogs)
 	f.findReplacedJobs(ctx)
 	f.findChanges(ctx)
 	f.findUnusedLogs(ctx)
@@ -385,7 +386,7 @@ func (f *Folder) IsUsable(b *Backup) bool {
 	if !b.IsGood() || b.lacksRows() {
 		return false
 	}
-	order, ok := f.Target.compareBackup(b)
+	order, ok := b.compareWith(&f.Target)
 	return ok && order <= 0
 }
 

@@ -7,17 +7,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // assignLogs gives the logs of each directory to the series whose paths have most words in common with it. Servers often name their logs alike.
-func (f *Folder) assignLogs() map[*Series][]*Log {
-	assigned := map[*Series][]*Log{}
+func (f *Folder) assignLogs() map[*Series][]*logs.Log {
+	assigned := map[*Series][]*logs.Log{}
 	owners := map[string][]*Series{}
 	for _, l := range f.Logs {
-		key := path.Join(l.Directory(), l.series)
+		key := path.Join(l.Directory(), l.Series())
 		if _, isKnown := owners[key]; !isKnown {
-			owners[key] = f.nearestSeries(l.folderWords(), l.series)
+			owners[key] = f.nearestSeries(folderWords(l), l.Series())
 		}
 		for _, s := range owners[key] {
 			assigned[s] = append(assigned[s], l)
@@ -31,7 +32,7 @@ func (f *Folder) nearestSeries(words []string, logName string) (nearest []*Serie
 	for _, s := range f.Series {
 		shared := -1
 		for _, b := range s.Backups {
-			if SeriesOf(b.Position.File) == logName {
+			if logs.SeriesOf(b.Position.File) == logName {
 				shared = max(shared, b.sharedWords(words))
 			}
 		}
@@ -54,32 +55,32 @@ func (b *Backup) sharedWords(words []string) int {
 
 // dropForeignGaps keeps a gap only if no other series follows the same logs to their end. They are then
 // another server's logs, or they were purged up to a later backup.
-func dropForeignGaps(logs map[*Series][]*Log) {
-	isFollowed := map[*Log]bool{}
-	for s, own := range logs {
+func dropForeignGaps(binlogs map[*Series][]*logs.Log) {
+	isFollowed := map[*logs.Log]bool{}
+	for s, own := range binlogs {
 		if p := s.Point; p != nil && p.Gap == nil && !p.Reached {
 			for _, l := range own {
 				isFollowed[l] = isFollowed[l] || l.Name == p.Backup.Position.File && !p.Backup.placement.isForeign[l]
 			}
 		}
 	}
-	for s, own := range logs {
-		if s.Point != nil && slices.ContainsFunc(own, func(l *Log) bool { return isFollowed[l] }) {
+	for s, own := range binlogs {
+		if s.Point != nil && slices.ContainsFunc(own, func(l *logs.Log) bool { return isFollowed[l] }) {
 			s.Point.Gap = nil
 		}
 
 		// The runs of a server may have different names.
-		if s.Point != nil && s.Point.Gap != nil && slices.ContainsFunc(s.Point.Gap.restart, func(l *Log) bool { return isFollowed[l] }) {
+		if s.Point != nil && s.Point.Gap != nil && slices.ContainsFunc(s.Point.Gap.Restart, func(l *logs.Log) bool { return isFollowed[l] }) {
 			s.Point.Gap = nil
 		}
 	}
 }
 
 // withdrawContestedLogs takes logs from a backup that only their first offset connects with them, if another server's backup fits them too.
-func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*Log) {
+func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*logs.Log) {
 	claimants := lists.Where(f.NewestFirst(), func(b *Backup) bool {
 		p := b.placement
-		return p.isOwn && !b.origin.isOfSource && (!p.start.isArchived || slices.Contains(assigned[b.Series], p.start))
+		return p.isOwn && !b.origin.isOfSource && (!p.start.IsArchived || slices.Contains(assigned[b.Series], p.start))
 	})
 
 	rivals := map[*Backup]*Backup{}
@@ -103,3 +104,6 @@ func (f *Folder) withdrawContestedLogs(assigned map[*Series][]*Log) {
 func mayBeRivals(a, b *Backup) bool {
 	return areTwins(a, b) && (shareHours(a, b) || kinshipByRows(a, b) != sameServer)
 }
+
+// folderWords returns the words in the directories of a log that do not change from run to run.
+func folderWords(l *logs.Log) []string { return jobWords(path.Dir(l.Place)) }

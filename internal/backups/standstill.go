@@ -63,13 +63,13 @@ func (p *Point) DataTime() wallclock.Time {
 func (p *Point) isOfIdlePrimary() bool {
 	b := p.Backup
 	isReplica := b.progress == nil || b.progress.isOfReplica || len(b.origin.applied) > 0
-	hasOwnWrites := b.placement.isOwn && len(p.run.written()) > 0 && !p.run.isReplica()
+	hasOwnWrites := b.placement.isOwn && len(p.run.Written()) > 0 && !p.run.IsReplica()
 	return !isReplica && hasOwnWrites && p.Replay.Transactions == 0
 }
 
 // resumesAfterBackup reports whether the logs show that the next write came only after the backup, which therefore lacks nothing.
 func (p *Point) resumesAfterBackup() bool {
-	return p.Replay.Transactions > 0 && !p.Replay.first.Before(p.Backup.Time.Latest()) && !p.lacksReplicatedWrites()
+	return p.Replay.Transactions > 0 && !p.Replay.FirstTime.Before(p.Backup.Time.Latest()) && !p.lacksReplicatedWrites()
 }
 
 // standsSince returns the oldest run with the progress of the newest, and whether an older one has another.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
@@ -24,7 +25,7 @@ func (b *Backup) adoptZone() {
 	}
 
 	modified := b.file().Modified
-	b.Time.Zone = wallclock.Measure(b.Time.Reading, modified.Add(-longestDelay/2), longestDelay/2+clockTolerance)
+	b.Time.Zone = wallclock.Measure(b.Time.Reading, modified.Add(-longestDelay/2), longestDelay/2+logs.ClockTolerance)
 
 	// A copy renews the time of a file, but no backup is younger than that.
 	if !b.Time.IsBefore(modified) {
@@ -63,18 +64,18 @@ func (b *Backup) beganLongAfter(logged time.Time) bool {
 }
 
 // dependsOnZone reports whether the unknown zone of a backup decides on which side of the target's time it lies.
-func (t *Target) dependsOnZone(b *Backup) bool {
-	if t.time.IsZero() || !b.HasTime || !b.loggedTime.IsZero() {
+func (b *Backup) dependsOnZone(t *logs.Target) bool {
+	if t.Time.IsZero() || !b.HasTime || !b.loggedTime.IsZero() {
 		return false
 	}
-	_, isKnown := b.Time.Compare(wallclock.Instant(t.time))
+	_, isKnown := b.Time.Compare(wallclock.Instant(t.Time))
 	return !isKnown
 }
 
 // zoneDoubt names a good backup that is passed over only because of its unknown zone, "" if there is none.
 func (f *Folder) zoneDoubt() string {
 	for _, b := range f.Backups {
-		if b.IsGood() && f.Target.dependsOnZone(b) && !f.IsUsable(b) {
+		if b.IsGood() && b.dependsOnZone(&f.Target) && !f.IsUsable(b) {
 			return ". " + b.Name + " states no time zone, so it may be from before or after that time"
 		}
 	}
@@ -83,13 +84,13 @@ func (f *Folder) zoneDoubt() string {
 
 // zoneNotes names the data whose absence is explained only by statements that an unknown zone may put outside of the two backups.
 func (d *difference) zoneNotes(names *analyze.Names) []string {
-	order, hasPositions := compareOffsets(d.earlier.offset(), d.later.offset())
+	order, hasPositions := d.earlier.offset().Compare(d.later.offset())
 	if hasPositions && order <= 0 || len(d.logged) == 0 {
 		return nil
 	}
 
 	from, to := d.earlier.Time.Latest().Add(-d.earlier.longestRun()), d.later.Time.Earliest()
-	proven := lists.Where(d.logged, func(x definition) bool { return !x.lastTime.Before(from) && !x.time.After(to) })
+	proven := lists.Where(d.logged, func(x logs.Definition) bool { return !x.LastTime.Before(from) && !x.Time.After(to) })
 	lack := differenceOf(d.later, d.earlier, proven).lack(names)
 	if lack == nil {
 		return nil

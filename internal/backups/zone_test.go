@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
@@ -20,7 +21,7 @@ func TestTheFileOfADumpShowsItsZone(t *testing.T) {
 			return b
 		}
 		isBefore := func(b *Backup, target time.Time) bool {
-			order, ok := (&Target{Text: "a time", time: target}).compareBackup(b)
+			order, ok := b.compareWith(&logs.Target{Text: "a time", Time: target})
 			return ok && order < 0
 		}
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
@@ -37,7 +37,7 @@ func parseBaseline(text string, now time.Time) (time.Time, error) {
 	}
 
 	// The value is copied from a message into a cron job, so it means the same in every zone.
-	baseline, err := backups.ParseMoment(text, time.UTC)
+	baseline, err := logs.ParseMoment(text, time.UTC)
 	switch {
 	case err != nil || baseline.Time.IsZero():
 		return time.Time{}, invocation.Usage("--baseline %s: expected a time in UTC, such as 2026-03-14 or 2026-03-14T02:00", text)
@@ -58,7 +58,7 @@ func parseAsOf(text string) (reference, error) {
 		return reference{isEnd: text != ""}, nil
 	}
 
-	moment, err := backups.ParseMoment(text, time.UTC)
+	moment, err := logs.ParseMoment(text, time.UTC)
 	if err != nil || moment.Time.IsZero() {
 		return reference{}, invocation.Usage("--as-of %s: expected end, or a time in UTC such as 2026-03-14T06:00", text)
 	}

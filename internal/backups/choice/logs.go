@@ -9,13 +9,14 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
 
 // Logs chooses the binary logs for a list of transactions. A Galera node's cache comes before its own logs.
 type Logs struct {
-	Found      []*backups.Log    // nil if Newest has chosen nodes instead
-	Sequence   *backups.Sequence // for an undo: those of its server
+	Found      []*logs.Log    // nil if Newest has chosen nodes instead
+	Sequence   *logs.Sequence // for an undo: those of its server
 	HasBackups bool
 	Backup     string // the one that the request names, "" if none; Found then has only the logs of its server
 	Unread     string // a clause about logs in a format that is not supported, "" if there are none
@@ -24,7 +25,7 @@ type Logs struct {
 	HasSeqnos  bool            // the selection is in seqnos, which only the files of a Galera node have
 	MayBeGTIDs bool            // each of these seqnos has a UUID, as MySQL's GTIDs do
 	HasPlaces  bool            // it is in positions, which only logs have
-	From       backups.Offset  // the start of the selection, if that is a position
+	From       logs.Offset     // the start of the selection, if that is a position
 	Server     *pathlist.Entry // that directory, nil if there is none
 	AreOfCopy  bool            // they are in a copy of a data directory that counts as a backup, whose logs no restore uses
 	AreOfNode  bool            // a Galera node is among the servers
@@ -61,7 +62,7 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 		hasCache = false
 	}
 
-	if !hasCache || slices.ContainsFunc(f.Logs, func(log *backups.Log) bool { return log.IsArgument() }) {
+	if !hasCache || slices.ContainsFunc(f.Logs, func(log *logs.Log) bool { return log.IsArgument() }) {
 		l.Found = f.Logs
 	}
 	for i := 0; i < len(servers) && !hasCache; i++ {

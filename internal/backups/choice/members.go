@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -55,7 +56,7 @@ func (c *chooser) addMembers(ctx context.Context, searchesTexts func(*pathlist.I
 		e.In.Choose(e, name)
 		hasMembers[e.In] = true
 	}
-	hasLogs := holders(lists.Map(f.Logs, func(l *backups.Log) *pathlist.Entry { return l.Entry }))
+	hasLogs := holders(lists.Map(f.Logs, func(l *logs.Log) *pathlist.Entry { return l.Entry }))
 	for _, in := range f.List.Inputs {
 		isArchived := hasBackups[in] || hasLogs[in] && len(f.Backups) > 0
 		if in.Stored == nil && !hasMembers[in] && !searchesTexts(in) {

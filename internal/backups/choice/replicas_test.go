@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 )
 
 // replicaFiles are the dumps and logs of the trial TestReplicas, without most system tables: MariaDB 10.11.19 with and without
@@ -65,14 +66,14 @@ func TestLogsContinueTheDumpOfAReplica(t *testing.T) {
 		"mariadb/master-data", "mariadb/dump-slave", "unlogged/master-data", "unlogged/dump-slave", "mysql/plain", "mysql/source-data", "mysql/dump-replica",
 	} {
 		server, job, _ := strings.Cut(form, "/")
-		for logs, want := range map[string]uint64{"primary-logs/*": 21, "*-logs/*": 21, "replica-logs/*": 5} {
+		for binlogs, want := range map[string]uint64{"primary-logs/*": 21, "*-logs/*": 21, "replica-logs/*": 5} {
 			if server == "unlogged" && want == 5 {
 				want = 0
 			}
-			result := files.folder(t, server, job+"/*-28.sql "+logs).verifyWith(backups.Options{})
-			assert.Equal(t, want, result.Backups.Newest.Transactions, "%s, %s", form, logs)
-			assert.Empty(t, result.Backups.Gaps, "%s, %s", form, logs)
-			assert.Zero(t, result.Warnings(), "%s, %s", form, logs)
+			result := files.folder(t, server, job+"/*-28.sql "+binlogs).verifyWith(backups.Options{})
+			assert.Equal(t, want, result.Backups.Newest.Transactions, "%s, %s", form, binlogs)
+			assert.Empty(t, result.Backups.Gaps, "%s, %s", form, binlogs)
+			assert.Zero(t, result.Warnings(), "%s, %s", form, binlogs)
 		}
 	}
 }
@@ -115,7 +116,7 @@ func TestSourceMustHaveItsGTIDsAtTheStatedPosition(t *testing.T) {
 func TestTargetPositionChoosesItsServer(t *testing.T) {
 	f := openReplicaFiles(t).folder(t, "mariadb", "master-data/* *-logs/*")
 	for until, want := range map[string]string{"bin.000001:3569": "0-1-14", "bin.000001:6484": "0-1-25", "bin.000004:373": "0-1-14", "0-1-30": "0-1-30"} {
-		target, err := backups.ParseTarget(until, time.UTC)
+		target, err := logs.ParseTarget(until, time.UTC)
 		require.NoError(t, err)
 		result := f.verifyWith(backups.Options{Target: target})
 		require.Empty(t, result.Unmet, until)

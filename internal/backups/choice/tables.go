@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -23,7 +24,7 @@ type Tables struct {
 	// SkipsFile selects the files of the other tables. With nil, no pages are checked.
 	SkipsFile func(file string) bool
 	// Through is a place after the target, up to which Point continues with the backup of the target. It is zero for none.
-	Through backups.Offset
+	Through logs.Offset
 	// OnlyLists says that no row is read, so that a complete backup can stand in for a newer one without a question.
 	OnlyLists bool
 

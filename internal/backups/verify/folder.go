@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
@@ -153,12 +154,12 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
 	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(ctx, f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
-	for _, s := range f.Stretches(ctx) {
-		logs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.End()}
-		if p := f.Point; p != nil && p.Replay.Transactions > 0 && s.Has(p.Replay.Logs[len(p.Replay.Logs)-1]) && p.Replay.Time.After(logs.To) {
-			logs.To = p.Replay.Time
+	for _, s := range logs.Stretches(ctx, f.Logs) {
+		binlogs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.End()}
+		if p := f.Point; p != nil && p.Replay.Transactions > 0 && s.Has(p.Replay.Logs[len(p.Replay.Logs)-1]) && p.Replay.Time.After(binlogs.To) {
+			binlogs.To = p.Replay.Time
 		}
-		d.Logs = append(d.Logs, logs)
+		d.Logs = append(d.Logs, binlogs)
 	}
 	for _, g := range f.LogGaps {
 		d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: g.Text, From: g.Begins, To: g.Resumes, IsWarning: g.IsWarning})

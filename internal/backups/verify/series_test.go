@@ -7,12 +7,13 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/report"
 )
 
 func TestGapInTheLogsFailsTheSeries(t *testing.T) {
 	folder := &backups.Folder{List: &pathlist.List{Paths: []pathlist.Path{{Path: "backup"}}}}
-	for gap, want := range map[*backups.Gap]report.Series{
+	for gap, want := range map[*logs.Gap]report.Series{
 		nil:                                    {Verdict: good},
 		{Text: "encrypted", IsEncrypted: true}: {Verdict: good},
 		{Text: "binlog.000003 is missing"}:     {Verdict: bad, Reason: "binlog.000003 is missing"},

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -72,7 +72,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	base := j.Header.Title
 	source := *j.Source
 	source.Header.Notes = nil // they are about the state of the backup, and about what was not asked for
-	point := j.Plan.Point.String() + prose.If(!j.Plan.Time.IsZero(), " (%s)", backups.Clock(j.Plan.Time))
+	point := j.Plan.Point.String() + prose.If(!j.Plan.Time.IsZero(), " (%s)", logs.Clock(j.Plan.Time))
 	if j.Plan.IsUndo() {
 		source.Header.Notes = []string{j.Purpose + ". Load it once, as an account with all privileges. It changes the live tables in one transaction, at its end."}
 	} else if j.Plan.Point.Log != "" {

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -28,9 +28,9 @@ import (
 type Bound struct {
 	Seqno    int64
 	Time     time.Time
-	Position backups.Offset
-	GTID     string       // as it was typed, if it may be one. Whoever has the logs replaces it by Position and In
-	In       *backups.Log // after a reset, the server uses each position again
+	Position logs.Offset
+	GTID     string    // as it was typed, if it may be one. Whoever has the logs replaces it by Position and In
+	In       *logs.Log // after a reset, the server uses each position again
 }
 
 // A Request selects transactions.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/independence"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
@@ -22,26 +22,26 @@ type loggedKeys map[ddl.Name][]ddl.ForeignKey
 var errReached = errors.New("the selection begins")
 
 // readLoggedKeys reads the logs up to the first selected transaction.
-func readLoggedKeys(ctx context.Context, logs *backups.Sequence, isSelected func(*backups.EventGroup) bool) (loggedKeys, error) {
+func readLoggedKeys(ctx context.Context, binlogs *logs.Sequence, isSelected func(*logs.EventGroup) bool) (loggedKeys, error) {
 	r := &keyReader{keys: loggedKeys{}, isSelected: isSelected}
-	if err := logs.ReadEvents(ctx, r); err != nil && !errors.Is(err, errReached) {
+	if err := binlogs.ReadEvents(ctx, r); err != nil && !errors.Is(err, errReached) {
 		return nil, err
 	}
 	return r.keys, nil
 }
 
-// A keyReader is a backups.SequenceVisitor.
+// A keyReader is a logs.SequenceVisitor.
 type keyReader struct {
 	keys       loggedKeys
-	isSelected func(*backups.EventGroup) bool
+	isSelected func(*logs.EventGroup) bool
 }
 
-func (*keyReader) BeginLog(*backups.Log)        {}
-func (*keyReader) Gap(*backups.Gap, bool)       {}
-func (*keyReader) Describe(rowlog.Format)       {}
-func (*keyReader) EndGroup(*backups.EventGroup) {}
+func (*keyReader) BeginLog(*logs.Log)        {}
+func (*keyReader) Gap(*logs.Gap, bool)       {}
+func (*keyReader) Describe(rowlog.Format)    {}
+func (*keyReader) EndGroup(*logs.EventGroup) {}
 
-func (r *keyReader) Event(e *binlog.Event, g *backups.EventGroup) error {
+func (r *keyReader) Event(e *binlog.Event, g *logs.EventGroup) error {
 	if r.isSelected(g) {
 		return errReached
 	}

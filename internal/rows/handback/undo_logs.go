@@ -7,16 +7,16 @@ import (
 	"path/filepath"
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
 // A LogRequest selects transactions in the binary logs of one server.
 type LogRequest struct {
-	Logs     *backups.Sequence // with a position, it starts with that log
-	Server   *node.Sources     // has the definitions of the tables; nil if no data directory was provided
-	From, To Bound             // positions or times
+	Logs     *logs.Sequence // with a position, it starts with that log
+	Server   *node.Sources  // has the definitions of the tables; nil if no data directory was provided
+	From, To Bound          // positions or times
 }
 
 // OpenLogSearch is OpenSearch for binary logs. It keeps a temporary file in dir until it is closed.
@@ -54,7 +54,7 @@ func OpenLogSearch(ctx context.Context, r LogRequest, c Criteria, dir string) (_
 	x.lost = &side{history: h, own: newNodeTables(ctx, &n), changes: schemaLog{isOnlySide: true}}
 
 	if oldest := r.Logs.First(); !r.From.Time.IsZero() && oldest.Created.After(r.From.Time) {
-		x.note("The logs start only at %s.", backups.Clock(oldest.Created))
+		x.note("The logs start only at %s.", logs.Clock(oldest.Created))
 	}
 	s.Extraction = x
 	return s, x.survey(ctx, &Request{Node: &n})

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -22,9 +22,9 @@ type Shape struct {
 
 // A LogSelection is what an undo has selected in binary logs.
 type LogSelection struct {
-	Starts []backups.Offset // of each transaction, in order
-	End    backups.Offset   // of the last one
-	Tables []ddl.Place      // that their events name
+	Starts []logs.Offset // of each transaction, in order
+	End    logs.Offset   // of the last one
+	Tables []ddl.Place   // that their events name
 	// Databases are those that they drop.
 	Databases []string
 	Origin    replay.Origin // also of a selection in a cache
@@ -91,7 +91,7 @@ func (u *undoer) addToSelection(t *transaction, statements []*shapes.Statement, 
 	xid := uint64(t.seqno)
 	if u.lost.spool != nil {
 		entry := u.lost.spool.entries[t.seqno-1]
-		s.InLogs.Starts, s.InLogs.End = append(s.InLogs.Starts, entry.start), backups.Offset{Log: entry.start.Log, Bytes: entry.end}
+		s.InLogs.Starts, s.InLogs.End = append(s.InLogs.Starts, entry.start), logs.Offset{Log: entry.start.Log, Bytes: entry.end}
 		xid = entry.xid
 	}
 	s.InLogs.Claims.Add(statements, xid)
@@ -127,7 +127,7 @@ func (u *undoer) noteSource(t *transaction) {
 	if o.Log != e.log.Name {
 		s.Source.Server, s.Source.Logs = e.log.DescribeServer(), "in "+e.log.Directory()
 	}
-	o.ServerID, o.Log, o.Start, o.End, o.GTID = e.log.ServerID(), e.log.Name, e.start.Bytes, e.end, e.gtid
+	o.ServerID, o.Log, o.Start, o.End, o.GTID = e.log.ServerID, e.log.Name, e.start.Bytes, e.end, e.gtid
 }
 
 // SourceLines name the source, and the times of the selection.
@@ -135,7 +135,7 @@ func (s *UndoSummary) SourceLines() []string {
 	if s.Transactions == 0 {
 		return nil
 	}
-	return append(s.Source.Lines(), "reverses  "+backups.Clock(s.From)+prose.If(s.To.After(s.From), " to %s", backups.Clock(s.To)))
+	return append(s.Source.Lines(), "reverses  "+logs.Clock(s.From)+prose.If(s.To.After(s.From), " to %s", logs.Clock(s.To)))
 }
 
 func (s *UndoSummary) noteTables(places ...ddl.Place) {

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -31,8 +31,8 @@ type spool struct {
 	buffer   *bufio.Writer
 	decoder  *decoder
 
-	logs    *backups.Sequence
-	log     *backups.Log // that is being read
+	logs    *logs.Sequence
+	log     *logs.Log // that is being read
 	entries []*spooled
 	usual   transaction                // see record
 	keys    func() (loggedKeys, error) // read when they are first needed
@@ -46,13 +46,13 @@ type spool struct {
 // A spooled is a transaction in the spool, or a gap.
 type spooled struct {
 	galera.Extent
-	start          backups.Offset
+	start          logs.Offset
 	end            int64
 	time, serverID uint32
 	hasRows        bool
 	gtid           string
 	xid            uint64
-	log            *backups.Log
+	log            *logs.Log
 	gap            string
 	unusual        *transaction // nil unless it has statements or cannot be rendered, so that most entries stay small
 }
@@ -70,47 +70,47 @@ type temporary struct{ *os.File }
 func (t temporary) Close() error { return errors.Join(t.File.Close(), os.Remove(t.Name())) }
 
 // fill copies the transactions from the first selected one to the end of the logs.
-func (s *spool) fill(ctx context.Context, logs *backups.Sequence) error {
-	s.logs = logs
-	logs = logs.FromRunOf(s.from.In).Since(ctx, s.from.Time)
-	s.keys = sync.OnceValues(func() (loggedKeys, error) { return readLoggedKeys(ctx, logs, s.hasReached) })
+func (s *spool) fill(ctx context.Context, binlogs *logs.Sequence) error {
+	s.logs = binlogs
+	binlogs = binlogs.FromRunOf(s.from.In).Since(ctx, s.from.Time)
+	s.keys = sync.OnceValues(func() (loggedKeys, error) { return readLoggedKeys(ctx, binlogs, s.hasReached) })
 
-	if err := logs.AtPosition(s.from.Position).ReadEvents(ctx, s); err != nil {
+	if err := binlogs.AtPosition(s.from.Position).ReadEvents(ctx, s); err != nil {
 		return err
 	}
 	return s.buffer.Flush()
 }
 
-// BeginLog implements backups.SequenceVisitor.
-func (s *spool) BeginLog(l *backups.Log) { s.log = l }
+// BeginLog implements logs.SequenceVisitor.
+func (s *spool) BeginLog(l *logs.Log) { s.log = l }
 
-// Gap implements backups.SequenceVisitor.
-func (s *spool) Gap(g *backups.Gap, _ bool) {
+// Gap implements logs.SequenceVisitor.
+func (s *spool) Gap(g *logs.Gap, _ bool) {
 	s.current = spooled{} // the next run may have a transaction at the same position
-	s.addGap(backups.Offset{Log: g.Log}, g.Text)
+	s.addGap(logs.Offset{Log: g.Log}, g.Text)
 }
 
-func (s *spool) addGap(at backups.Offset, reason string) {
+func (s *spool) addGap(at logs.Offset, reason string) {
 	if len(s.entries) > 0 || s.from.Position.Log == "" {
 		s.entries = append(s.entries, &spooled{start: at, gap: reason})
 	}
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (s *spool) Describe(f rowlog.Format) { s.decoder.format = f }
 
-func (s *spool) hasBegun(g *backups.EventGroup) bool { return len(s.entries) > 0 || s.hasReached(g) }
+func (s *spool) hasBegun(g *logs.EventGroup) bool { return len(s.entries) > 0 || s.hasReached(g) }
 
 // hasReached reports whether a transaction can be the first of the selection.
-func (s *spool) hasReached(g *backups.EventGroup) bool {
+func (s *spool) hasReached(g *logs.EventGroup) bool {
 	if s.from.Time.IsZero() {
 		return g.Start == s.from.Position
 	}
 	return !g.Time.Before(s.from.Time)
 }
 
-// Event implements backups.EventVisitor.
-func (s *spool) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (s *spool) Event(e *binlog.Event, g *logs.EventGroup) error {
 	if !s.hasBegun(g) {
 		return nil
 	}
@@ -141,7 +141,7 @@ func (s *spool) Event(e *binlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (s *spool) begin(g *backups.EventGroup) {
+func (s *spool) begin(g *logs.EventGroup) {
 	s.current = spooled{Extent: galera.Extent{Offset: s.file.size}, start: g.Start, gtid: g.GTID, log: s.log}
 	*s.content.transaction = transaction{time: uint32(g.Time.Unix())}
 	s.content.isInStatement, s.isRolledBack = false, false
@@ -162,8 +162,8 @@ func (s *spool) copy(e *binlog.Event) error {
 	return s.content.add(e, table, s.decoder)
 }
 
-// EndGroup implements backups.EventVisitor.
-func (s *spool) EndGroup(g *backups.EventGroup) {
+// EndGroup implements logs.EventVisitor.
+func (s *spool) EndGroup(g *logs.EventGroup) {
 	if !s.hasBegun(g) {
 		return
 	}

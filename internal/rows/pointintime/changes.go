@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -80,16 +80,16 @@ func (s *stage) replayChanges(ctx context.Context) error {
 	w.removeObjects()
 	w.interrupt()
 	if w.sql.EndStaged(); err == nil && w.event != s.schema.event {
-		return &backups.LogError{Text: "a binary log changed while it was read"}
+		return &logs.LogError{Text: "a binary log changed while it was read"}
 	}
 	return err
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (w *changeWriter) Describe(rowlog.Format) {}
 
-// EndGroup implements backups.EventVisitor. It removes the rows that are no longer kept current: their foreign keys could refuse a later change.
-func (w *changeWriter) EndGroup(*backups.EventGroup) {
+// EndGroup implements logs.EventVisitor. It removes the rows that are no longer kept current: their foreign keys could refuse a later change.
+func (w *changeWriter) EndGroup(*logs.EventGroup) {
 	w.noteCascades()
 	w.endRun()
 	for _, t := range w.ending[w.group] {
@@ -104,13 +104,13 @@ func (w *changeWriter) EndGroup(*backups.EventGroup) {
 	w.installObjects()
 }
 
-// Event implements backups.EventVisitor.
-func (w *changeWriter) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (w *changeWriter) Event(e *binlog.Event, g *logs.EventGroup) error {
 	w.event++
 	for len(w.steps) > 0 && w.steps[0].event == w.event {
 		w.removeObjects()
 		w.interrupt()
-		w.sql.Heading(fmt.Sprintf("%s, %s", g.Start, backups.Clock(g.Time)))
+		w.sql.Heading(fmt.Sprintf("%s, %s", g.Start, logs.Clock(g.Time)))
 		w.writeStep(w.steps[0])
 		w.steps = w.steps[1:]
 	}
@@ -143,7 +143,7 @@ func (w *changeWriter) Event(e *binlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (w *changeWriter) addToBatch(e *binlog.Event, g *backups.EventGroup) {
+func (w *changeWriter) addToBatch(e *binlog.Event, g *logs.EventGroup) {
 	if w.batched += len(e.Body); w.batched >= batchBytes && !w.schema.savepoints[g.Start] {
 		w.sql.Commit()
 		w.batched = 0

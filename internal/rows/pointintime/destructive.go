@@ -10,7 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -28,11 +28,11 @@ type Destruction struct {
 
 	// These are of its last run.
 	Time  time.Time
-	Until backups.Offset // the point before it
+	Until logs.Offset // the point before it
 }
 
 // FindDestructions returns those that a replay repeats, in its order. selection is nil for all tables.
-func FindDestructions(ctx context.Context, r *backups.Replay, selection *tables.Selection) ([]*Destruction, error) {
+func FindDestructions(ctx context.Context, r *logs.Replay, selection *tables.Selection) ([]*Destruction, error) {
 	f := newDestructionFinder(selection)
 	err := r.ReadEvents(ctx, f)
 
@@ -42,7 +42,7 @@ func FindDestructions(ctx context.Context, r *backups.Replay, selection *tables.
 }
 
 // FirstDestructionAt returns the first one that a replay repeats of those in one second, nil if there is none.
-func FirstDestructionAt(ctx context.Context, r *backups.Replay, second time.Time) (*Destruction, error) {
+func FirstDestructionAt(ctx context.Context, r *logs.Replay, second time.Time) (*Destruction, error) {
 	f := newDestructionFinder(nil)
 	f.second = second
 	err := r.ReadEvents(ctx, f)
@@ -54,7 +54,7 @@ func newDestructionFinder(selection *tables.Selection) *destructionFinder {
 }
 
 func compareDestructions(a, b *Destruction) int {
-	return rank.Int(isAtOrBefore(b.Until, a.Until)) - rank.Int(isAtOrBefore(a.Until, b.Until))
+	return rank.Int(b.Until.IsAtOrBefore(a.Until)) - rank.Int(a.Until.IsAtOrBefore(b.Until))
 }
 
 type destructionFinder struct {
@@ -70,11 +70,11 @@ type destructionFinder struct {
 	first  *Destruction
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (*destructionFinder) Describe(rowlog.Format) {}
 
-// Event implements backups.EventVisitor.
-func (f *destructionFinder) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (f *destructionFinder) Event(e *binlog.Event, g *logs.EventGroup) error {
 	if m, _ := f.maps.follow(e); m != nil {
 		f.reader.Add(e, m.TableMap)
 		return nil
@@ -87,8 +87,8 @@ func (f *destructionFinder) Event(e *binlog.Event, g *backups.EventGroup) error 
 	return nil
 }
 
-// EndGroup implements backups.EventVisitor.
-func (f *destructionFinder) EndGroup(g *backups.EventGroup) {
+// EndGroup implements logs.EventVisitor.
+func (f *destructionFinder) EndGroup(g *logs.EventGroup) {
 	until := g.Start
 	if len(f.parts) > 0 { // a restore has to stop before the first part of a DROP DATABASE
 		until = f.parts[0].start
@@ -109,7 +109,7 @@ func (f *destructionFinder) EndGroup(g *backups.EventGroup) {
 		d.Count, d.Time, d.Until = d.Count+1, g.Time, until
 
 		// A DROP DATABASE takes the place of its first part.
-		if g.Time.Equal(f.second) && (f.first == nil || until != g.Start && isAtOrBefore(until, f.first.Until)) {
+		if g.Time.Equal(f.second) && (f.first == nil || until != g.Start && until.IsAtOrBefore(f.first.Until)) {
 			f.first = new(*d)
 		}
 	}
@@ -160,6 +160,6 @@ func (d *Destruction) describe(names *analyze.Names) string {
 		names.Add(analyze.TableName, p.Object)
 	}
 
-	when := prose.If(d.Count > 1, ", %s, last", prose.Count(d.Count, "time")) + " at " + backups.Clock(d.Time)
+	when := prose.If(d.Count > 1, ", %s, last", prose.Count(d.Count, "time")) + " at " + logs.Clock(d.Time)
 	return d.Title() + when + "; to stop before it, use " + recovery.Line("--until %s", d.Until.String())
 }

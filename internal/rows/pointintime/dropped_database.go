@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -25,7 +25,7 @@ type execution struct {
 // A droppedTable is a transaction that may be a part of a DROP DATABASE.
 type droppedTable struct {
 	name  Name
-	start backups.Offset
+	start logs.Offset
 }
 
 // A dropTracker has the last statement of each thread that has dropped tables in that way.
@@ -37,7 +37,7 @@ type tableDrops struct {
 }
 
 // add takes a query event. For a DROP DATABASE, it returns the earlier parts.
-func (d dropTracker) add(e *binlog.Event, start backups.Offset) []droppedTable {
+func (d dropTracker) add(e *binlog.Event, start logs.Offset) []droppedTable {
 	st, err := rowlog.ParseStatement(e)
 	if err != nil || st.IsBoundary() {
 		return nil
@@ -65,8 +65,8 @@ func (d dropTracker) add(e *binlog.Event, start backups.Offset) []droppedTable {
 }
 
 // starts returns the transactions that may be parts of a DROP DATABASE which is still to come.
-func (d dropTracker) starts() map[backups.Offset]bool {
-	starts := map[backups.Offset]bool{}
+func (d dropTracker) starts() map[logs.Offset]bool {
+	starts := map[logs.Offset]bool{}
 	for _, drops := range d {
 		for _, p := range drops.parts {
 			starts[p.start] = true
@@ -76,7 +76,7 @@ func (d dropTracker) starts() map[backups.Offset]bool {
 }
 
 // refuseWithinDrop takes the parts of a DROP DATABASE that follows the point.
-func (r *laterReader) refuseWithinDrop(parts []droppedTable, g *backups.EventGroup) error {
+func (r *laterReader) refuseWithinDrop(parts []droppedTable, g *logs.EventGroup) error {
 	lost := lists.Where(parts, func(p droppedTable) bool { return r.before[p.start] && r.selection.Has(p.name.Database, p.name.Object) })
 	if len(lost) == 0 {
 		return nil

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
@@ -30,19 +30,19 @@ type laterReader struct {
 	changes  map[*table]*laterChanges // of the selected tables
 	cascades [][2]*table              // parent and child, of which one is selected
 	end      time.Time
-	before   map[backups.Offset]bool // the parts of a DROP DATABASE that precede the point
+	before   map[logs.Offset]bool // the parts of a DROP DATABASE that precede the point
 }
 
 // ReadLater reads the logs after the point, and returns sentences that say what the tables lack of them.
 // The tables then continue their AUTO_INCREMENT after the numbers in these logs.
-func (p *Plan) ReadLater(ctx context.Context, later *backups.Remainder) (sentences []string, _ error) {
+func (p *Plan) ReadLater(ctx context.Context, later *logs.Remainder) (sentences []string, _ error) {
 	r := &laterReader{schema: p.schema, changes: map[*table]*laterChanges{}}
 	r.context, r.before = rowlog.Context{}, p.schema.drops.starts()
 	for _, t := range slices.Concat(p.tables, p.unreplayed) {
 		r.changes[t] = &laterChanges{}
 	}
 	err := later.ReadEvents(ctx, r)
-	damage, isDamage := errors.AsType[*backups.LogError](err)
+	damage, isDamage := errors.AsType[*logs.LogError](err)
 	if err != nil && !isDamage {
 		return nil, err
 	}
@@ -66,7 +66,7 @@ func (p *Plan) ReadLater(ctx context.Context, later *backups.Remainder) (sentenc
 
 	end := "The logs end at the point"
 	if !r.end.IsZero() {
-		end = "The logs were read up to " + backups.Clock(r.end)
+		end = "The logs were read up to " + logs.Clock(r.end)
 	}
 	if isDamage {
 		end += " (" + damage.Text + ")"
@@ -85,18 +85,18 @@ func (c *laterChanges) String() string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (r *laterReader) Describe(f rowlog.Format) {
 	if r.format.Version == "" {
 		r.format = f
 	}
 }
 
-// EndGroup implements backups.EventVisitor.
-func (r *laterReader) EndGroup(g *backups.EventGroup) { r.end = g.Time }
+// EndGroup implements logs.EventVisitor.
+func (r *laterReader) EndGroup(g *logs.EventGroup) { r.end = g.Time }
 
-// Event implements backups.EventVisitor.
-func (r *laterReader) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (r *laterReader) Event(e *binlog.Event, g *logs.EventGroup) error {
 	m, _ := r.maps.follow(e)
 	switch {
 	case m != nil:
@@ -110,9 +110,9 @@ func (r *laterReader) Event(e *binlog.Event, g *backups.EventGroup) error {
 		}
 		r.context = rowlog.Context{}
 	case e.Type == binlog.PayloadType:
-		return &backups.LogError{Text: "a compressed transaction follows"}
+		return &logs.LogError{Text: "a compressed transaction follows"}
 	case e.Unread() != "":
-		return &backups.LogError{Text: "a later transaction has " + e.Unread()}
+		return &logs.LogError{Text: "a later transaction has " + e.Unread()}
 	default:
 		r.context.Add(e)
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -31,35 +31,35 @@ type laterWriteFinder struct {
 	// These are for the logs that the stage does not replay.
 	group       int // 0 before them
 	context     rowlog.Context
-	needsReplay bool           // the current group has a statement whose rows are to be found
-	replayTo    backups.Offset // the end of the last such group before isRedefined
-	isRedefined bool           // a table of the mistake has lost a column or its name
+	needsReplay bool        // the current group has a statement whose rows are to be found
+	replayTo    logs.Offset // the end of the last such group before isRedefined
+	isRedefined bool        // a table of the mistake has lost a column or its name
 }
 
 // readLaterWrites fills Later, and adds the writes that the stage does not replay to the rewrites of the tables.
 // It returns up to where a replay would find the rows of their statements, zero if there are none.
-func (p *Plan) readLaterWrites(ctx context.Context, remainder *backups.Remainder) (backups.Offset, error) {
+func (p *Plan) readLaterWrites(ctx context.Context, remainder *logs.Remainder) (logs.Offset, error) {
 	f := &laterWriteFinder{Plan: p, reader: shapes.NewReader(nil), byID: map[string]*shapes.LaterWrite{}}
 	f.ReadUpTo = p.Point.String()
 	isContinued := p.schema.groups > p.schema.mistake.endGroup+1 // the plan that it continues has named the statements
 	if len(p.schema.mistake.Starts) > 1 && !isContinued {        // others may lie between them
 		if err := p.replay.ReadEvents(ctx, f); err != nil {
-			return backups.Offset{}, err
+			return logs.Offset{}, err
 		}
 	}
 
 	f.hasBegun, f.group = true, p.schema.groups
-	err := remainder.ReadPastGaps(ctx, f, func(gap *backups.LogError) { f.Damage = cmp.Or(f.Damage, gap.Text) })
+	err := remainder.ReadPastGaps(ctx, f, func(gap *logs.LogError) { f.Damage = cmp.Or(f.Damage, gap.Text) })
 	slices.SortStableFunc(f.Writes, func(a, b *shapes.LaterWrite) int { return cmp.Compare(a.Transactions, b.Transactions) })
 	p.Later = f.Later
 	return f.replayTo, err
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (f *laterWriteFinder) Describe(rowlog.Format) {}
 
-// Event implements backups.EventVisitor.
-func (f *laterWriteFinder) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (f *laterWriteFinder) Event(e *binlog.Event, g *logs.EventGroup) error {
 	m, ok := f.maps.follow(e)
 	switch {
 	case f.schema.mistake.isSelected[g.Start]:
@@ -87,13 +87,13 @@ func (f *laterWriteFinder) Event(e *binlog.Event, g *backups.EventGroup) error {
 	return nil
 }
 
-func (f *laterWriteFinder) recordRows(e *binlog.Event, m *tableMap, g *backups.EventGroup) {
+func (f *laterWriteFinder) recordRows(e *binlog.Event, m *tableMap, g *logs.EventGroup) {
 	if rows, err := rowlog.ParseRows(e); err == nil && f.group > 0 {
 		f.schema.noteLaterRows(f.schema.findOrAbsent(m.name()), m, &rows, &f.maps.change, place{f.group, g.Start})
 	}
 }
 
-func (f *laterWriteFinder) recordStatement(e *effect, g *backups.EventGroup) {
+func (f *laterWriteFinder) recordStatement(e *effect, g *logs.EventGroup) {
 	for _, t := range e.written {
 		if f.group == 0 || !slices.Contains(f.tables, t) {
 			continue
@@ -140,8 +140,8 @@ func (p *Plan) sharedSeconds() string {
 	return "'" + strings.Join(lists.Map(p.schema.mistake.sharedSeconds, func(second uint32) string { return fmt.Sprint(second) }), ",") + "'"
 }
 
-// EndGroup implements backups.EventVisitor.
-func (f *laterWriteFinder) EndGroup(g *backups.EventGroup) {
+// EndGroup implements logs.EventVisitor.
+func (f *laterWriteFinder) EndGroup(g *logs.EventGroup) {
 	if f.Damage == "" {
 		f.ReadUpTo = g.End.String()
 	}
@@ -182,7 +182,7 @@ func (f *laterWriteFinder) noteInsert(written ...*table) {
 	f.HasInserts = f.HasInserts || shareTable(written, f.tables)
 }
 
-func (f *laterWriteFinder) statementMayWrite(event *binlog.Event, g *backups.EventGroup) bool {
+func (f *laterWriteFinder) statementMayWrite(event *binlog.Event, g *logs.EventGroup) bool {
 	st, err := rowlog.ParseStatement(event)
 	if err != nil || st.IsBoundary() {
 		return false

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -31,13 +31,13 @@ type Listing struct {
 }
 
 // List prints the selected transactions and each gap. No line has a value of a row. The caller escapes them.
-func List(ctx context.Context, logs *backups.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
-	l := &lister{drops: dropTracker{}, logs: logs, filter: filter, reader: shapes.NewReader(filter.Tables)}
+func List(ctx context.Context, binlogs *logs.Sequence, filter Filter, printLine func(string)) (*Listing, error) {
+	l := &lister{drops: dropTracker{}, logs: binlogs, filter: filter, reader: shapes.NewReader(filter.Tables)}
 	l.List = shapes.NewList(filter.Filter, filter.InOrder, printLine)
 
-	needed := logs.FromRunOf(filter.Start.In).Since(ctx, filter.From).AtPosition(filter.Start.Offset)
-	if l.IsPartial = needed.First() != logs.First(); l.IsPartial {
-		l.First = logs.First().Created
+	needed := binlogs.FromRunOf(filter.Start.In).Since(ctx, filter.From).AtPosition(filter.Start.Offset)
+	if l.IsPartial = needed.First() != binlogs.First(); l.IsPartial {
+		l.First = binlogs.First().Created
 	}
 	if err := needed.ReadEvents(ctx, l); err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ type lister struct {
 	parts []droppedTable // of the current group
 
 	Listing
-	logs      *backups.Sequence
+	logs      *logs.Sequence
 	filter    Filter
 	reader    *shapes.Reader
 	maps      tableMaps
@@ -66,22 +66,22 @@ type lister struct {
 	toStartRun, toEndRun int
 }
 
-// BeginLog implements backups.SequenceVisitor.
-func (l *lister) BeginLog(log *backups.Log) {
-	l.series, l.directory, l.remark = backups.SeriesOf(log.Name), log.Directory(), ""
+// BeginLog implements logs.SequenceVisitor.
+func (l *lister) BeginLog(log *logs.Log) {
+	l.series, l.directory, l.remark = logs.SeriesOf(log.Name), log.Directory(), ""
 	l.reader.Take() // the last log may have ended inside a transaction
 	l.toStartRun, l.toEndRun = l.compareRun(log, l.filter.Start), l.compareRun(log, l.filter.End)
 }
 
-func (l *lister) compareRun(log *backups.Log, bound Place) int {
+func (l *lister) compareRun(log *logs.Log, bound Place) int {
 	if bound.In == nil {
 		return 0
 	}
 	return l.logs.CompareRuns(log, bound.In)
 }
 
-// Gap implements backups.SequenceVisitor. The time up to which damage reaches is not known.
-func (l *lister) Gap(g *backups.Gap, isDamage bool) {
+// Gap implements logs.SequenceVisitor. The time up to which damage reaches is not known.
+func (l *lister) Gap(g *logs.Gap, isDamage bool) {
 	if isDamage || g.Overlaps(l.filter.From, l.filter.To) {
 		l.gap(g.Text)
 	}
@@ -92,28 +92,21 @@ func (l *lister) gap(text string) {
 	l.HasGaps = true
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (l *lister) Describe(f rowlog.Format) { l.IsMySQL = !f.IsMariaDB() }
 
-func (l *lister) isInPeriod(g *backups.EventGroup) bool {
+func (l *lister) isInPeriod(g *logs.EventGroup) bool {
 	f := &l.filter
-	hasBegun := f.Start.Log == "" || l.toStartRun > 0 || l.toStartRun == 0 && isAtOrBefore(f.Start.Offset, g.Start)
-	isUnfinished := f.End.Log == "" || l.toEndRun < 0 || l.toEndRun == 0 && isAtOrBefore(g.Start, f.End.Offset)
+	hasBegun := f.Start.Log == "" || l.toStartRun > 0 || l.toStartRun == 0 && f.Start.IsAtOrBefore(g.Start)
+	isUnfinished := f.End.Log == "" || l.toEndRun < 0 || l.toEndRun == 0 && g.Start.IsAtOrBefore(f.End.Offset)
 	if !hasBegun || !isUnfinished {
 		return false
 	}
 	return !g.Time.Before(f.From) && (f.To.IsZero() || !g.Time.After(f.To))
 }
 
-// isAtOrBefore orders two places. Logs of different series have no order.
-func isAtOrBefore(a, b backups.Offset) bool {
-	series, number := binlog.SplitName(a.Log)
-	otherSeries, otherNumber := binlog.SplitName(b.Log)
-	return series == otherSeries && (number < otherNumber || number == otherNumber && a.Bytes <= b.Bytes)
-}
-
-// Event implements backups.EventVisitor.
-func (l *lister) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (l *lister) Event(e *binlog.Event, g *logs.EventGroup) error {
 	m, ok := l.maps.follow(e)
 	isInPeriod := l.isInPeriod(g)
 	switch {
@@ -157,8 +150,8 @@ func (l *lister) noteOutcome(e *binlog.Event, isInPeriod bool) {
 	}
 }
 
-// EndGroup implements backups.EventVisitor.
-func (l *lister) EndGroup(g *backups.EventGroup) {
+// EndGroup implements logs.EventVisitor.
+func (l *lister) EndGroup(g *logs.EventGroup) {
 	if l.First.IsZero() || g.Time.Before(l.First) {
 		l.First = g.Time
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -207,7 +207,7 @@ func (s *stage) claims() string {
 // withoutLogging is for procedures and triggers. A replica that filters by table lacks their databases, and would stop at them.
 func (s *stage) withoutLogging(statements int, write func()) {
 	s.run("SET @lastwrite_logs = @@log_bin AND @@sql_log_bin")
-	s.executeIf("@lastwrite_logs AND @galera", "%s", backups.AnnounceUnlogged(s.work()+".targets", statements))
+	s.executeIf("@lastwrite_logs AND @galera", "%s", logs.AnnounceUnlogged(s.work()+".targets", statements))
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 0', NULL)")
 	write()
 	s.execute("IF(@lastwrite_logs, 'SET sql_log_bin = 1', NULL)")

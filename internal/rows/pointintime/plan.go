@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
@@ -35,7 +35,7 @@ func nameAt(p ddl.Place) Name { return Name{p.Database, p.Object} }
 // A Backup is what a backup defines.
 type Backup struct {
 	Name     string
-	Position backups.Offset // zero if no logs are applied
+	Position logs.Offset // zero if no logs are applied
 	Tables   []*BackupTable
 	Objects  []*Object
 	// CollationOf returns the default of a database as clauses, "" if it is not known or the database does not exist.
@@ -74,7 +74,7 @@ type Object struct {
 
 // A Plan has the selected tables as of a point.
 type Plan struct {
-	Point   backups.Offset
+	Point   logs.Offset
 	Time    time.Time // of the last transaction, zero if there is none
 	Objects []*Object // the selected ones
 	// HasOtherServers means that the logs have transactions of several servers, so log_slave_updates was on.
@@ -89,7 +89,7 @@ type Plan struct {
 	tables     []*table
 	unreplayed []*table // see Unreplayed
 	runs       []*run   // nil unless it is an undo
-	replay     *backups.Replay
+	replay     *logs.Replay
 	schema     *schema
 }
 
@@ -97,7 +97,7 @@ type Plan struct {
 type Refusal struct {
 	Reasons []string
 	// Latest is the last point before the requested one at which they can be, zero if there is none.
-	Latest     backups.Offset
+	Latest     logs.Offset
 	LatestTime time.Time // zero for the position of the backup
 	// IsUnknownTable means that a pattern matches no table in the backup or the logs.
 	IsUnknownTable bool
@@ -109,7 +109,7 @@ func (r *Refusal) Error() string { return r.Reasons[0] }
 
 // Trace reads the logs. shortfall says why they end before the requested point, "" if they do not.
 // Unless reading fails, the error is a *Refusal.
-func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selection *tables.Selection, shortfall string) (*Plan, error) {
+func Trace(ctx context.Context, backup *Backup, replay *logs.Replay, selection *tables.Selection, shortfall string) (*Plan, error) {
 	s := newSchema(backup, selection)
 	t, shortfall, err := s.trace(ctx, replay, shortfall)
 	if err != nil {
@@ -134,21 +134,21 @@ func Trace(ctx context.Context, backup *Backup, replay *backups.Replay, selectio
 }
 
 // trace applies the logs. It returns why they end early, which is shortfall unless one is damaged.
-func (s *schema) trace(ctx context.Context, replay *backups.Replay, shortfall string) (_ *tracer, whyShort string, _ error) {
-	t := &tracer{schema: s, end: s.backup.Position, prepared: map[string]backups.Offset{}}
+func (s *schema) trace(ctx context.Context, replay *logs.Replay, shortfall string) (_ *tracer, whyShort string, _ error) {
+	t := &tracer{schema: s, end: s.backup.Position, prepared: map[string]logs.Offset{}}
 	t.noteIfExact()
 	err := replay.ReadEvents(ctx, t)
 	for _, start := range t.prepared {
 		s.uncommitted[start] = true
 	}
 
-	if damage, isDamage := errors.AsType[*backups.LogError](err); isDamage {
+	if damage, isDamage := errors.AsType[*logs.LogError](err); isDamage {
 		return t, damage.Text, nil
 	}
 	return t, shortfall, err
 }
 
-func (t *tracer) plan(built []*table, replay *backups.Replay) *Plan {
+func (t *tracer) plan(built []*table, replay *logs.Replay) *Plan {
 	return &Plan{Point: t.end, Time: t.endTime, HasOtherServers: t.hasOtherServers, Foreign: t.foreign, tables: built, replay: replay, schema: t.schema}
 }
 

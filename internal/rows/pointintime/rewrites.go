@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
@@ -215,7 +215,7 @@ func (s *schema) noteLaterRows(t *table, m *tableMap, rows *rowlog.Rows, c *rowl
 // A place is a group by its number and its position.
 type place struct {
 	group int
-	start backups.Offset
+	start logs.Offset
 }
 
 func (r *rewrites) addKey(id laterKeyID, group int, written columnSet) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
@@ -46,10 +46,10 @@ type schema struct {
 	allBrokenAt int // the version in which breakAll last ran
 	event       int // counts the events, from 1
 	groups      int // counts the groups, from 1
-	group       backups.EventGroup
+	group       logs.EventGroup
 	format      rowlog.Format
-	uncommitted map[backups.Offset]bool // groups, by their start
-	savepoints  map[backups.Offset]bool // groups that roll back to one
+	uncommitted map[logs.Offset]bool // groups, by their start
+	savepoints  map[logs.Offset]bool // groups that roll back to one
 }
 
 // A database is one from its creation to its end. Another one may get its name later.
@@ -137,7 +137,7 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 		backup: backup, selection: selection, version: 1, groups: 1, isChanged: true, databases: map[string]*database{}, tables: map[ddl.Name][]*table{},
 		original: map[Name]*table{}, children: map[ddl.Name][]*foreignKey{}, named: map[ddl.Name][]*object{},
 		absent: map[Name]*table{}, temporary: map[ddl.Name]bool{}, effects: map[string]*effect{}, drops: dropTracker{},
-		uncommitted: map[backups.Offset]bool{}, savepoints: map[backups.Offset]bool{},
+		uncommitted: map[logs.Offset]bool{}, savepoints: map[logs.Offset]bool{},
 	}
 	for _, stored := range backup.Tables {
 		t := s.newTable(stored.Name)
@@ -324,7 +324,7 @@ func (s *schema) isDescribed(name ddl.Name) bool {
 }
 
 func (s *schema) faultHere(text string) *fault {
-	return &fault{s.groups, fmt.Sprintf("%s at %s (%s)", text, s.group.Start, backups.Clock(s.group.Time))}
+	return &fault{s.groups, fmt.Sprintf("%s at %s (%s)", text, s.group.Start, logs.Clock(s.group.Time))}
 }
 
 func (s *schema) breakRows(t *table, text string) {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -14,12 +14,12 @@ import (
 
 // LocateCached returns where the first and the last transaction of a selection in a Galera cache start in the logs. With the same filter,
 // that range has exactly those transactions. An XID alone would not prove that: another history has the same seqnos.
-func LocateCached(ctx context.Context, logs *backups.Sequence, cached *shapes.Cached, filter Filter) (first, last backups.Offset, err error) {
+func LocateCached(ctx context.Context, binlogs *logs.Sequence, cached *shapes.Cached, filter Filter) (first, last logs.Offset, err error) {
 	l := &cachedLocator{Cached: cached, filter: filter.Filter, reader: shapes.NewReader(filter.Tables), names: map[string]int{}, isMissing: map[uint64]bool{}}
 	for _, seqno := range cached.Later {
 		l.isMissing[seqno] = true
 	}
-	if err := logs.ReadEvents(ctx, l); err != nil {
+	if err := binlogs.ReadEvents(ctx, l); err != nil {
 		return first, last, err
 	}
 
@@ -39,7 +39,7 @@ func LocateCached(ctx context.Context, logs *backups.Sequence, cached *shapes.Ca
 	return l.first, l.last, nil
 }
 
-// A cachedLocator is a backups.SequenceVisitor.
+// A cachedLocator is a logs.SequenceVisitor.
 type cachedLocator struct {
 	*shapes.Cached
 	filter shapes.Filter
@@ -47,24 +47,24 @@ type cachedLocator struct {
 	maps   tableMaps
 	names  map[string]int // how many logs have each
 
-	matched int            // how many of the selected transactions the last groups are
-	start   backups.Offset // of the first of those
+	matched int         // how many of the selected transactions the last groups are
+	start   logs.Offset // of the first of those
 
 	found       int
-	first, last backups.Offset
+	first, last logs.Offset
 	isMissing   map[uint64]bool
 	newestXID   uint64
 }
 
-func (l *cachedLocator) BeginLog(log *backups.Log) {
+func (l *cachedLocator) BeginLog(log *logs.Log) {
 	l.names[log.Name]++
 	l.reader.Take() // the last log may have ended inside a transaction
 }
 
-func (*cachedLocator) Gap(*backups.Gap, bool) {}
+func (*cachedLocator) Gap(*logs.Gap, bool)    {}
 func (*cachedLocator) Describe(rowlog.Format) {}
 
-func (l *cachedLocator) Event(e *binlog.Event, _ *backups.EventGroup) error {
+func (l *cachedLocator) Event(e *binlog.Event, _ *logs.EventGroup) error {
 	if m, _ := l.maps.follow(e); m != nil { // a malformed event leaves its transaction unmatched
 		l.reader.Add(e, m.TableMap)
 	} else if e.Type != binlog.PayloadType {
@@ -73,7 +73,7 @@ func (l *cachedLocator) Event(e *binlog.Event, _ *backups.EventGroup) error {
 	return nil
 }
 
-func (l *cachedLocator) EndGroup(g *backups.EventGroup) {
+func (l *cachedLocator) EndGroup(g *logs.EventGroup) {
 	if l.found > 0 || l.matched > 0 {
 		delete(l.isMissing, g.XID)
 		l.newestXID = max(l.newestXID, g.XID)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
@@ -58,26 +58,26 @@ type tracer struct {
 
 	*schema
 	maps     tableMaps
-	prepared map[string]backups.Offset // XA transactions that are not committed, by their ID
-	xaID     string                    // of the current group
+	prepared map[string]logs.Offset // XA transactions that are not committed, by their ID
+	xaID     string                 // of the current group
 
 	serverID        uint32
 	hasOtherServers bool
 
 	isExact             bool
-	end, latest         backups.Offset
+	end, latest         logs.Offset
 	endTime, latestTime time.Time
 }
 
-// Describe implements backups.EventVisitor.
+// Describe implements logs.EventVisitor.
 func (t *tracer) Describe(f rowlog.Format) {
 	if t.format.Version == "" {
 		t.format = f
 	}
 }
 
-// EndGroup implements backups.EventVisitor.
-func (t *tracer) EndGroup(g *backups.EventGroup) {
+// EndGroup implements logs.EventVisitor.
+func (t *tracer) EndGroup(g *logs.EventGroup) {
 	t.end = g.End
 	t.endTime = g.Time
 	t.endGroupOfMistake(g)
@@ -101,8 +101,8 @@ func (t *tracer) noteIfExact() {
 // threadSpecific is the flag LOG_EVENT_THREAD_SPECIFIC_F of an event: the statement uses a temporary table.
 const threadSpecific = 0x4
 
-// Event implements backups.EventVisitor.
-func (t *tracer) Event(e *binlog.Event, g *backups.EventGroup) error {
+// Event implements logs.EventVisitor.
+func (t *tracer) Event(e *binlog.Event, g *logs.EventGroup) error {
 	t.event++
 	t.group = *g
 	if t.mistake != nil && t.mistake.isSelected[g.Start] {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -16,7 +16,7 @@ import (
 
 // newTracer has the chain country <- customer <- orders, and a table whose trigger writes orders. Every column is a TINYINT.
 func newTracer(patterns string, isComplete bool) *tracer {
-	b := &Backup{Name: "full", Position: backups.Offset{Log: "bin"}, IsComplete: isComplete, HasTriggers: true}
+	b := &Backup{Name: "full", Position: logs.Offset{Log: "bin"}, IsComplete: isComplete, HasTriggers: true}
 	b.CollationOf = func(string) string { return " COLLATE 'x'" }
 	for name, body := range map[string]string{
 		"country":  "(id INT, a INT)",
@@ -37,7 +37,7 @@ func newTracer(patterns string, isComplete bool) *tracer {
 	for _, o := range b.Objects {
 		o.Script = func(create string) string { return create + ";\n" }
 	}
-	t := &tracer{schema: newSchema(b, tables.NewSelection([]string{patterns})), end: b.Position, prepared: map[string]backups.Offset{}}
+	t := &tracer{schema: newSchema(b, tables.NewSelection([]string{patterns})), end: b.Position, prepared: map[string]logs.Offset{}}
 	t.noteIfExact()
 	return t
 }
@@ -66,7 +66,7 @@ func events(text string) []binlog.Event {
 // apply makes each part of a history one group, which ends at the offset that counts them.
 func (t *tracer) apply(history string) {
 	for i, text := range strings.Split(history, "; ") {
-		g := &backups.EventGroup{Start: backups.Offset{Log: "bin", Bytes: int64(i)}, End: backups.Offset{Log: "bin", Bytes: int64(i + 1)}}
+		g := &logs.EventGroup{Start: logs.Offset{Log: "bin", Bytes: int64(i)}, End: logs.Offset{Log: "bin", Bytes: int64(i + 1)}}
 		for part := range strings.SplitSeq(text, " + ") {
 			for _, e := range events(part) {
 				_ = t.Event(&e, g) // it returns no error
@@ -164,7 +164,7 @@ func TestRefusals(t *testing.T) {
 		if h.latest < 0 {
 			assert.Zero(t, tr.latest, h.history)
 		} else {
-			assert.Equal(t, backups.Offset{Log: "bin", Bytes: h.latest}, tr.latest, h.history)
+			assert.Equal(t, logs.Offset{Log: "bin", Bytes: h.latest}, tr.latest, h.history)
 		}
 	}
 }
@@ -197,7 +197,7 @@ func TestRunsOfAMistake(t *testing.T) {
 		{history: "UPDATE cart SET a = 1 + ROLLBACK", selected: []int64{0}, want: "is not committed"},
 		{history: "UPDATE cart SET a = 1", selected: []int64{0, 5}, want: "do not have the selected transactions"},
 	} {
-		mistake := Mistake{Starts: lists.Map(c.selected, func(n int64) backups.Offset { return backups.Offset{Log: "bin", Bytes: n} })}
+		mistake := Mistake{Starts: lists.Map(c.selected, func(n int64) logs.Offset { return logs.Offset{Log: "bin", Bytes: n} })}
 		if c.tables != "" {
 			mistake.Tables = tables.NewSelection([]string{c.tables})
 		}

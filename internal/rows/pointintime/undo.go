@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 )
@@ -17,7 +18,7 @@ import (
 
 // A Mistake is the transactions to reverse.
 type Mistake struct {
-	Starts []backups.Offset  // in order
+	Starts []logs.Offset     // in order
 	Tables *tables.Selection // nil for all; the children that their cascades reach are added
 	Claims []string          // see shapes.Claims
 }
@@ -29,14 +30,14 @@ const maxRuns = 2000
 type run struct {
 	number      int
 	first, last int // groups
-	start       backups.Offset
+	start       logs.Offset
 	tables      []*table
 }
 
 // A mistakeTracer records what the groups write, from the first selected one on.
 type mistakeTracer struct {
 	Mistake
-	isSelected map[backups.Offset]bool
+	isSelected map[logs.Offset]bool
 	hasBegun   bool
 	found      int
 	endGroup   int // of the last selected transaction, 0 before its end
@@ -54,7 +55,7 @@ type mistakeTracer struct {
 
 type writingGroup struct {
 	number     int
-	start      backups.Offset
+	start      logs.Offset
 	isSelected bool
 	written    []*table
 }
@@ -74,7 +75,7 @@ func TraceUndo(ctx context.Context, backup *Backup, point *backups.Point, mistak
 }
 
 // continuedTo returns a plan that also replays the later statements up to end, or as far as that is exact. Otherwise it returns p.
-func (p *Plan) continuedTo(ctx context.Context, point *backups.Point, end backups.Offset) (*Plan, error) {
+func (p *Plan) continuedTo(ctx context.Context, point *backups.Point, end logs.Offset) (*Plan, error) {
 	later := point.ContinuedTo(ctx, end)
 	continued, err := traceMistake(ctx, p.schema.backup, &later.Replay, p.schema.mistake.Mistake, "")
 	if refusal, isRefusal := errors.AsType[*Refusal](err); isRefusal {
@@ -97,7 +98,7 @@ func (p *Plan) continuedTo(ctx context.Context, point *backups.Point, end backup
 	return continued, nil
 }
 
-func traceMistake(ctx context.Context, backup *Backup, replay *backups.Replay, mistake Mistake, shortfall string) (*Plan, error) {
+func traceMistake(ctx context.Context, backup *Backup, replay *logs.Replay, mistake Mistake, shortfall string) (*Plan, error) {
 	s := newUndoSchema(backup, mistake)
 	t, shortfall, err := s.trace(ctx, replay, shortfall)
 	if err != nil {
@@ -118,7 +119,7 @@ func traceMistake(ctx context.Context, backup *Backup, replay *backups.Replay, m
 
 func newUndoSchema(backup *Backup, mistake Mistake) *schema {
 	s := newSchema(backup, tables.NewSelection([]string{""})) // no name selects a table: the mistake does
-	s.mistake = &mistakeTracer{Mistake: mistake, isSelected: map[backups.Offset]bool{}, cascaded: map[int][]*table{}, redefined: map[*table]string{}}
+	s.mistake = &mistakeTracer{Mistake: mistake, isSelected: map[logs.Offset]bool{}, cascaded: map[int][]*table{}, redefined: map[*table]string{}}
 	s.mistake.seconds = map[uint32]bool{}
 	for _, start := range mistake.Starts {
 		s.mistake.isSelected[start] = true
@@ -213,7 +214,7 @@ func (s *schema) noteUnknownWrite(text string) {
 	}
 }
 
-func (s *schema) endGroupOfMistake(g *backups.EventGroup) {
+func (s *schema) endGroupOfMistake(g *logs.EventGroup) {
 	m, isSelected := s.inMistake()
 	if m == nil {
 		return

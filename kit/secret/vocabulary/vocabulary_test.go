@@ -31,7 +31,7 @@ const root = "../../.."
 var (
 	// speaking are the trees whose text reaches evidence or reports, and deciding those of them that interpret evidence.
 	speaking = []string{
-		"analyze", "parse", "report", "cmd", "kit/prose", "internal/analysis", "internal/backups", "internal/input", "internal/inspect", "internal/rows",
+		"analyze", "parse", "report", "cmd", "kit/prose", "internal/analysis", "internal/backups", "internal/input", "internal/inspect", "internal/logs", "internal/rows",
 		"internal/repair/repaired", "docs/messages/pages", "docs/findings",
 	}
 	deciding = []string{"analyze", "parse"}

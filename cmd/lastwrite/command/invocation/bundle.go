@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/bundle"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -57,7 +57,7 @@ func (a *Analysis) Bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 	backupNotes := r.Output(m.BackupNotes).([]bundle.Note)
 	*m = r.Value(*m).(bundle.Manifest)
 	m.Until = a.until()
-	if target, _ := backups.ParseTarget(m.Until, time.UTC); target.IsPosition() { // only a log can be named after its host
+	if target, _ := logs.ParseTarget(m.Until, time.UTC); target.IsPosition() { // only a log can be named after its host
 		m.Until = r.Text(m.Until)
 	}
 	m.Notes = notes

@@ -10,8 +10,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
-	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
@@ -20,23 +20,23 @@ import (
 func (a *Analysis) until() string { return cmp.Or(a.Options.Until, a.Choice.BundledUntil) }
 
 // target reads --until. It leaves the flag as later command lines have to repeat it.
-func (o *InputOptions) target(ctx context.Context, env Env, args []Argument) (backups.Target, error) {
+func (o *InputOptions) target(ctx context.Context, env Env, args []Argument) (logs.Target, error) {
 	if IsTimeOfDay(o.Until) {
 		dated, err := o.datedUntil(ctx, env, args)
 		if err != nil {
-			return backups.Target{}, err
+			return logs.Target{}, err
 		}
 		Printer{env.Stderr}.Line("--until %s is %s.", o.Until, dated)
 		o.Until = dated
 	}
 
-	target, err := backups.ParseTarget(o.Until, time.Local)
+	target, err := logs.ParseTarget(o.Until, time.Local)
 	if err != nil {
 		return target, Usage("--until %s: %w", o.Until, err)
 	}
 	if target.IsEnd() && !o.StopsAtBackup { // the default, which also warns of logs that should exist
 		o.Until = ""
-		return backups.Target{}, nil
+		return logs.Target{}, nil
 	}
 	return target, nil
 }
@@ -48,14 +48,14 @@ func (o *InputOptions) datedUntil(ctx context.Context, env Env, args []Argument)
 		return "", needsDate
 	}
 
-	var logs choice.Logs
-	search := &InputOptions{LiveOK: true, Quiet: true, NoDigests: true, SkipsPages: AllTablespaces, Copies: o.Copies, Chooser: logs.Choose}
+	var binlogs choice.Logs
+	search := &InputOptions{LiveOK: true, Quiet: true, NoDigests: true, SkipsPages: AllTablespaces, Copies: o.Copies, Chooser: binlogs.Choose}
 	a := &Analysis{Args: args, Options: search}
 	defer a.Close()
 	if err := a.openInputs(ctx, env, search); err != nil {
 		return "", err
 	}
-	newest := backups.NewestTime(ctx, logs.Found)
+	newest := logs.NewestTime(ctx, binlogs.Found)
 	if newest.IsZero() {
 		return "", needsDate
 	}

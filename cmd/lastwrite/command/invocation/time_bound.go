@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 )
 
@@ -16,8 +16,8 @@ func ParseSearchBound(flag, text string, local *time.Location) (handback.Bound, 
 		return handback.Bound{}, nil
 	}
 
-	m, err := backups.ParseMoment(text, local)
-	if errors.Is(err, backups.ErrNoMoment) {
+	m, err := logs.ParseMoment(text, local)
+	if errors.Is(err, logs.ErrNoMoment) {
 		err = errors.New("expected " + PointForms)
 	}
 	if err != nil {
@@ -36,7 +36,7 @@ func ParseSearchBound(flag, text string, local *time.Location) (handback.Bound, 
 
 // IsTimeOfDay reports whether a bound is a time without a date, such as 14:05.
 func IsTimeOfDay(text string) bool {
-	m, err := backups.ParseMoment("2000-01-01 "+strings.TrimSpace(text), time.UTC)
+	m, err := logs.ParseMoment("2000-01-01 "+strings.TrimSpace(text), time.UTC)
 	return err == nil && !m.Time.IsZero() && strings.Contains(text, ":")
 }
 
@@ -81,7 +81,7 @@ func RequireZone(flag, text string, day time.Time) error {
 	if !IsTimeOfDay(text) {
 		return nil
 	}
-	if _, err := backups.ParseMoment(day.Format(time.DateOnly)+" "+strings.TrimSpace(text), time.Local); err != nil {
+	if _, err := logs.ParseMoment(day.Format(time.DateOnly)+" "+strings.TrimSpace(text), time.Local); err != nil {
 		return Usage("%s %s: %w", flag, text, err)
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
@@ -74,7 +75,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	}
 	backup := source.Backup()
 	if p := in.choice.Point; p != nil {
-		backup.Position = backups.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
+		backup.Position = logs.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
 		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
 	}
 	progress := in.env.Meter.Phase("reading the logs")
@@ -138,7 +139,7 @@ func (o *dumpOptions) tracePlan(ctx context.Context, backup *pointintime.Backup,
 	case point == nil && o.mistake != nil:
 		return nil, &pointintime.Refusal{Reasons: []string{cmp.Or(shortfall, "no logs continue "+backup.Name)}}
 	case point == nil:
-		return pointintime.Trace(ctx, backup, &backups.Replay{}, tables.NewSelection(o.Tables), shortfall)
+		return pointintime.Trace(ctx, backup, &logs.Replay{}, tables.NewSelection(o.Tables), shortfall)
 	case o.mistake == nil:
 		return pointintime.Trace(ctx, backup, &point.Replay, tables.NewSelection(o.Tables), shortfall)
 	}
@@ -176,7 +177,7 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	}
 	switch {
 	case r.Latest.Log != "":
-		when := prose.Either(r.LatestTime.IsZero(), "the backup itself", backups.Clock(r.LatestTime))
+		when := prose.Either(r.LatestTime.IsZero(), "the backup itself", logs.Clock(r.LatestTime))
 		lines = append(lines, fmt.Sprintf("nothing was written; the latest exact point is %s (%s)", recovery.Line("--until %s", r.Latest.String()), when))
 	case in.options.Until != "":
 		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")

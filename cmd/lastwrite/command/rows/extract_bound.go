@@ -9,8 +9,8 @@ import (
 
 	node "github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -21,25 +21,25 @@ import (
 func needsLogs(b handback.Bound) bool { return b.Position.Log != "" || b.GTID != "" && b.Seqno == 0 }
 
 // locateGTIDs replaces the GTIDs of both bounds. Those of --at are the same, and need one search.
-func locateGTIDs(ctx context.Context, logs *choice.Logs, from, to handback.Bound) (first, last handback.Bound, err error) {
-	first, err = locateGTID(ctx, logs, "--from", from)
+func locateGTIDs(ctx context.Context, binlogs *choice.Logs, from, to handback.Bound) (first, last handback.Bound, err error) {
+	first, err = locateGTID(ctx, binlogs, "--from", from)
 	if err != nil || to == from {
 		return first, first, err
 	}
 
-	last, err = locateGTID(ctx, logs, "--to", to)
+	last, err = locateGTID(ctx, binlogs, "--to", to)
 	return first, last, err
 }
 
 // locateGTID replaces a GTID by the position of its transaction.
-func locateGTID(ctx context.Context, logs *choice.Logs, flag string, b handback.Bound) (handback.Bound, error) {
-	if b.GTID == "" || b.Seqno > 0 && logs.HasSeqnos {
+func locateGTID(ctx context.Context, binlogs *choice.Logs, flag string, b handback.Bound) (handback.Bound, error) {
+	if b.GTID == "" || b.Seqno > 0 && binlogs.HasSeqnos {
 		return b, nil
 	}
 
-	servers := []*backups.Sequence{logs.Sequence}
-	if logs.Sequence == nil {
-		servers = backups.Sequences(ctx, logs.Found)
+	servers := []*logs.Sequence{binlogs.Sequence}
+	if binlogs.Sequence == nil {
+		servers = logs.Sequences(ctx, binlogs.Found)
 	}
 	var starts []pointintime.Place
 	for _, own := range servers {
@@ -76,10 +76,10 @@ func boundsOnLastDay(o *invocation.ExtractOptions, env invocation.Env, newestTim
 	from, to, err = o.SearchBounds(newest)
 	err = cmp.Or(err, invocation.RequireZone("--from", o.From, from.Time), invocation.RequireZone("--to", o.To, to.Time))
 	if err == nil && invocation.IsTimeOfDay(o.From) {
-		invocation.Printer{Writer: env.Stdout}.Line("--from %s is %s.", o.From, backups.Clock(from.Time))
+		invocation.Printer{Writer: env.Stdout}.Line("--from %s is %s.", o.From, logs.Clock(from.Time))
 	}
 	if err == nil && invocation.IsTimeOfDay(o.To) {
-		invocation.Printer{Writer: env.Stdout}.Line("--to %s is %s.", o.To, backups.Clock(to.Time))
+		invocation.Printer{Writer: env.Stdout}.Line("--to %s is %s.", o.To, logs.Clock(to.Time))
 	}
 	return from, to, err
 }
@@ -87,7 +87,7 @@ func boundsOnLastDay(o *invocation.ExtractOptions, env invocation.Env, newestTim
 // parseBound is parseSearchBound for the files of a node, which have no positions.
 func parseBound(flag, text string) (handback.Bound, error) {
 	bound, err := invocation.ParseSearchBound(flag, text, time.Local)
-	if _, syntax := backups.ParseMoment(text, time.Local); needsLogs(bound) || text != "" && errors.Is(syntax, backups.ErrNoMoment) {
+	if _, syntax := logs.ParseMoment(text, time.Local); needsLogs(bound) || text != "" && errors.Is(syntax, logs.ErrNoMoment) {
 		return handback.Bound{}, invocation.Usage("%s %s: %w", flag, text, errNoBound)
 	}
 	return bound, err
@@ -95,7 +95,7 @@ func parseBound(flag, text string) (handback.Bound, error) {
 
 // parsePosition returns the parts of SEQNO or UUID:SEQNO. Both are zero for any other text.
 func parsePosition(text string) (history galera.UUID, seqno int64) {
-	m, _ := backups.ParseMoment(text, time.UTC) // parseBound reports the error
+	m, _ := logs.ParseMoment(text, time.UTC) // parseBound reports the error
 	history, _ = galera.ParseUUID(m.UUID)
 	return history, int64(m.Number)
 }

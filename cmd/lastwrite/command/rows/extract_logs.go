@@ -9,8 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
@@ -20,15 +20,15 @@ import (
 )
 
 // listLogs prints the transactions in binary logs, each with the value of --until that leaves it out.
-func listLogs(ctx context.Context, p invocation.Printer, logs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions) error {
+func listLogs(ctx context.Context, p invocation.Printer, binlogs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions) error {
 	if from.Seqno+to.Seqno > 0 {
 		return errSeqnoInLogs
 	}
 
 	// Servers name their logs alike, so a common list would not show whose position a line has.
-	servers := backups.Sequences(ctx, logs.Found)
+	servers := logs.Sequences(ctx, binlogs.Found)
 	if in := cmp.Or(from.In, to.In); in != nil { // the positions of a GTID mean nothing in the logs of another server
-		servers = lists.Where(servers, func(own *backups.Sequence) bool { return slices.Contains(own.Files(), in) })
+		servers = lists.Where(servers, func(own *logs.Sequence) bool { return slices.Contains(own.Files(), in) })
 	}
 
 	var failure error
@@ -39,38 +39,38 @@ func listLogs(ctx context.Context, p invocation.Printer, logs *choice.Logs, from
 			}
 			p.Line("Server %d of %d: %s, in %s", i+1, len(servers), last.DescribeServer(), last.Directory())
 		}
-		ofServer := *logs
+		ofServer := *binlogs
 		ofServer.Sequence, ofServer.Found = own, own.Files()
 		failure = cmp.Or(failure, listLogsOfServer(ctx, p, &ofServer, from, to, args, o))
 	}
 	return failure
 }
 
-func listLogsOfServer(ctx context.Context, p invocation.Printer, logs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions) error {
+func listLogsOfServer(ctx context.Context, p invocation.Printer, binlogs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions) error {
 	filter := pointintime.Filter{Filter: criteria(o).Filter, From: from.Time, To: to.Time, InOrder: o.InOrder}
 	filter.Start, filter.End = pointintime.Place{Offset: from.Position, In: from.In}, pointintime.Place{Offset: to.Position, In: to.In}
 	if len(o.Tables) > 0 {
 		filter.Tables = tables.NewSelection(o.Tables)
 	}
-	l, err := pointintime.List(ctx, logs.Sequence, filter, listPrinter(o, p))
+	l, err := pointintime.List(ctx, binlogs.Sequence, filter, listPrinter(o, p))
 	if err != nil {
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
 
 	if o.Suggests && l.Matches > 0 {
-		named := prose.If(logs.Backup != "", "%s", recovery.Line(" --choose %s", logs.Backup))
-		printMistakes(p, l.List, mistakeInputs{recovery.Words(args) + o.InputFlags() + named, pathsWithBackup(o, logs, args) + named}, o)
+		named := prose.If(binlogs.Backup != "", "%s", recovery.Line(" --choose %s", binlogs.Backup))
+		printMistakes(p, l.List, mistakeInputs{recovery.Words(args) + o.InputFlags() + named, pathsWithBackup(o, binlogs, args) + named}, o)
 	}
 
 	p.Line("")
 	if !l.First.IsZero() {
-		p.Line("The logs reach from %s to %s.", l.First.Format(time.DateTime), backups.Clock(l.Last))
+		p.Line("The logs reach from %s to %s.", l.First.Format(time.DateTime), logs.Clock(l.Last))
 	}
 	if l.Matches == 0 {
 		p.Line("No transaction matches.")
 	} else if !o.Suggests {
 		printGroupHint(p, l.List)
-		printRestoreCommands(p, logs, l, args, o)
+		printRestoreCommands(p, binlogs, l, args, o)
 	}
 	if filter.Tables != nil && filter.Tables.Unmatched() != nil {
 		p.Line("%s that the logs change%s.", filter.Tables.Unmatched(), prose.If(l.IsPartial, " after --from"))
@@ -88,18 +88,18 @@ func printGroupHint(p invocation.Printer, list *shapes.List) {
 }
 
 // pathsWithBackup returns the paths for a command that needs a backup, with the word BACKUP if they have none.
-func pathsWithBackup(o *invocation.ExtractOptions, logs *choice.Logs, args []string) string {
+func pathsWithBackup(o *invocation.ExtractOptions, binlogs *choice.Logs, args []string) string {
 	input := recovery.Words(args)
-	if last := logs.Found[len(logs.Found)-1]; logs.AreOfCopy && last.In.Archive == nil { // MariaDB 11.8 has a file LOG.idx beside each log
-		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), backups.SeriesOf(last.Name)+".")}) + "*[0-9]"
-	} else if !logs.HasBackups {
+	if last := binlogs.Found[len(binlogs.Found)-1]; binlogs.AreOfCopy && last.In.Archive == nil { // MariaDB 11.8 has a file LOG.idx beside each log
+		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), logs.SeriesOf(last.Name)+".")}) + "*[0-9]"
+	} else if !binlogs.HasBackups {
 		input = "BACKUP " + input
 	}
 	return input + o.InputFlags()
 }
 
-func printRestoreCommands(p invocation.Printer, logs *choice.Logs, list *pointintime.Listing, args []string, o *invocation.ExtractOptions) {
-	input, table := pathsWithBackup(o, logs, args), invocation.RepeatFlag("--table", o.Tables)
+func printRestoreCommands(p invocation.Printer, binlogs *choice.Logs, list *pointintime.Listing, args []string, o *invocation.ExtractOptions) {
+	input, table := pathsWithBackup(o, binlogs, args), invocation.RepeatFlag("--table", o.Tables)
 	if list.HasWrites {
 		paths := prose.Either(list.HasStatements, input, recovery.Words(args)+o.InputFlags())
 		p.Line("To reverse a wrong UPDATE, DELETE or TRUNCATE, and keep the later writes:")

@@ -11,8 +11,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
 )
@@ -49,10 +49,10 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	o.LiveOK, o.NoDigests = true, true
 	o.RowUse = invocation.NoRows
 	o.SkipsPages = func(string) bool { return o.List }
-	logs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: needsLogs(from) || needsLogs(to), From: from.Position}
+	binlogs := choice.Logs{ForUndo: o.Undo, HasSeqnos: from.Seqno+to.Seqno > 0, HasPlaces: needsLogs(from) || needsLogs(to), From: from.Position}
 	isPlainSeqno := func(b handback.Bound) bool { return b.Seqno > 0 && b.GTID == "" }
-	logs.MayBeGTIDs = !isPlainSeqno(from) && !isPlainSeqno(to)
-	o.Chooser = logs.Choose
+	binlogs.MayBeGTIDs = !isPlainSeqno(from) && !isPlainSeqno(to)
+	o.Chooser = binlogs.Choose
 	a, err := analyseForSearch(ctx, env, args, o)
 	if err != nil {
 		return err
@@ -65,29 +65,29 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		}
 	}()
 
-	if len(logs.Found) > 0 && hasTimeOfDay(o) {
-		from, to, err = boundsOnLastDay(o, env, func() (time.Time, error) { return backups.NewestTime(ctx, logs.Found), nil })
+	if len(binlogs.Found) > 0 && hasTimeOfDay(o) {
+		from, to, err = boundsOnLastDay(o, env, func() (time.Time, error) { return logs.NewestTime(ctx, binlogs.Found), nil })
 	}
-	if err == nil && len(logs.Found) > 0 {
-		from, to, err = locateGTIDs(ctx, &logs, from, to)
+	if err == nil && len(binlogs.Found) > 0 {
+		from, to, err = locateGTIDs(ctx, &binlogs, from, to)
 	}
 	switch {
 	case err != nil:
 		return err
-	case len(logs.Found) > 0 && o.Undo:
-		return undoFromLogs(a, ctx, env, &logs, from, to, args, o)
-	case len(logs.Found) > 0:
+	case len(binlogs.Found) > 0 && o.Undo:
+		return undoFromLogs(a, ctx, env, &binlogs, from, to, args, o)
+	case len(binlogs.Found) > 0:
 		p, flush := listOutput(env)
 		defer flush()
-		return listLogs(ctx, p, &logs, from, to, args, o)
-	case logs.Unread != "":
-		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(logs.Unread)}
-	case logs.HasPlaces:
+		return listLogs(ctx, p, &binlogs, from, to, args, o)
+	case binlogs.Unread != "":
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(binlogs.Unread)}
+	case binlogs.HasPlaces:
 		return invocation.Usage("a position or a GTID needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}
 
 	ofCache := *o
-	if o.Undo && logs.Backup != "" { // --choose names no node
+	if o.Undo && binlogs.Backup != "" { // --choose names no node
 		ofCache.Node = ""
 	}
 	request, err := searchRequest(a, &ofCache)
@@ -96,7 +96,7 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	hasNoNode := err != nil && len(a.Nodes()) == 0
 	isStandalone := isLoneMySQL || isLoneNodeWithoutCache && a.Nodes()[0].Standalone
 	switch {
-	case o.Undo && isStandalone && logs.HasSeqnos:
+	case o.Undo && isStandalone && binlogs.HasSeqnos:
 		return errSeqnoInLogs
 	case isStandalone, o.List && (isLoneNodeWithoutCache || hasNoNode):
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errNoTransactions}
@@ -117,7 +117,7 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 
 	request.From, request.To = from, to
 	if o.Undo {
-		isRepeated, err = undoFromCache(ctx, env, request, logs.HasBackups && !logs.AreOfCopy, args, o)
+		isRepeated, err = undoFromCache(ctx, env, request, binlogs.HasBackups && !binlogs.AreOfCopy, args, o)
 		return err
 	}
 	s, err := handback.OpenSearch(ctx, request, criteria(o))

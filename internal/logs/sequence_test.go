@@ -1,9 +1,11 @@
-package backups
+package logs
 
 import (
 	"encoding/binary"
 	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 )
@@ -58,6 +61,23 @@ func (l anonymousLog) file() *fstest.MapFile {
 	return &fstest.MapFile{Data: log}
 }
 
+// logsIn opens files as an archive. Its directories are of one job if they differ only in digits.
+func logsIn(t *testing.T, files fstest.MapFS) (logs []*Log) {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, files))
+	list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: dir}}, pathlist.Options{})
+	require.NoError(t, err)
+	t.Cleanup(list.Close)
+
+	c := Collection{JobOf: func(directory string) string { return strings.Trim(directory, "0123456789-") }, IsArchived: true}
+	for _, e := range list.Entries {
+		if l := c.Open(t.Context(), e); l != nil {
+			logs = append(logs, l)
+		}
+	}
+	return logs
+}
+
 func TestContinuityWithoutGTIDs(t *testing.T) {
 	rotated, started := anonymousLog{begins: 5}, anonymousLog{begins: 60, isAfterStart: true}
 	for name, tt := range map[string]struct {
@@ -73,7 +93,7 @@ func TestContinuityWithoutGTIDs(t *testing.T) {
 		"a streamed copy before a rotation":  {anonymousLog{transactions: 3}, rotated, false},
 		"a rotation, and then another's log": {anonymousLog{transactions: 5, end: "bin.000002"}, started, false},
 	} {
-		logs := sortedByNumber(folderOf(t, fstest.MapFS{"bin.000001": tt.first.file(), "bin.000002": tt.next.file()}).Logs)
+		logs := sortedByNumber(logsIn(t, fstest.MapFS{"bin.000001": tt.first.file(), "bin.000002": tt.next.file()}))
 		assert.Equal(t, tt.continues, logs[0].isContinuedBy(t.Context(), logs[1]), name)
 	}
 }
@@ -84,7 +104,7 @@ func TestRunsAndCopies(t *testing.T) {
 	damaged := whole.file()
 	clear(damaged.Data[200:260])
 
-	f := folderOf(t, fstest.MapFS{
+	logs := logsIn(t, fstest.MapFS{
 		"2026-03-01/bin.000001": anonymousLog{transactions: 5, end: "bin.000002"}.file(),
 		"2026-03-01/bin.000002": anonymousLog{begins: 5, transactions: 5, end: "bin.000003"}.file(),
 		"2026-03-01/bin.000003": anonymousLog{begins: 10, transactions: 5, isInUse: true}.file(),
@@ -96,9 +116,9 @@ func TestRunsAndCopies(t *testing.T) {
 		"other/bin.000001":      anonymousLog{begins: 3, transactions: 5}.file(),
 	})
 
-	all := Sequences(t.Context(), f.Logs)
+	all := Sequences(t.Context(), logs)
 	require.Len(t, all, 2)
-	places := lists.Map(all[0].runs, func(r logRun) []string {
+	places := lists.Map(all[0].Runs, func(r Run) []string {
 		return lists.Map(slices.Collect(r.from(t.Context(), 0)), func(l *Log) string { return l.Place })
 	})
 	assert.Equal(t, [][]string{
@@ -117,7 +137,7 @@ func rotatedLogs(t *testing.T, change func(fstest.MapFS)) *Sequence {
 	}
 	change(files)
 
-	all := Sequences(t.Context(), folderOf(t, files).Logs)
+	all := Sequences(t.Context(), logsIn(t, files))
 	require.Len(t, all, 1)
 	for _, l := range all[0].Files() {
 		l.Modified = l.Created.Add(5 * time.Second)
@@ -163,18 +183,18 @@ func TestSeekingAGTID(t *testing.T) {
 		{[]uint64{1, 10, 0, 30, 40}, 35, 0},
 		{[]uint64{1, 10, 20, 5, 8, 40}, 35, 1},
 	} {
-		var run logRun
+		var run Run
 		for i, last := range tt.heads {
-			l := &Log{number: int64(i)}
+			l := &Log{file: &file{number: int64(i)}}
 			if last > 0 {
-				l.before, l.previous = binlog.GTIDState{7: {Domain: 7, Sequence: last}}, binlog.GTIDSet{uuid: {{First: 1, Last: int64(last)}}}
+				l.State, l.Set = binlog.GTIDState{7: {Domain: 7, Sequence: last}}, binlog.GTIDSet{uuid: {{First: 1, Last: int64(last)}}}
 			}
 			run = append(run, l)
 		}
 
-		logs := &Sequence{runs: []logRun{run, run}}
+		logs := &Sequence{Runs: []Run{run, run}}
 		for _, gtid := range []Moment{{GTID: &binlog.GTID{Domain: 7, Sequence: tt.number}}, {UUID: uuid, Number: tt.number}} {
-			assert.Equal(t, []logRun{run[tt.first:], run[tt.first:]}, logs.AroundGTID(gtid).runs, "%v", tt)
+			assert.Equal(t, []Run{run[tt.first:], run[tt.first:]}, logs.AroundGTID(gtid).Runs, "%v", tt)
 		}
 	}
 }

@@ -1,8 +1,8 @@
-package backups
+package logs
 
 import (
 	"context"
-	"math"
+	"iter"
 	"slices"
 	"strings"
 
@@ -11,54 +11,8 @@ import (
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
-
-// DescribeBoundary adds the transactions on both sides of a point to its set. It counts those that are left out, up to the first gap.
-func (p *Point) DescribeBoundary(ctx context.Context, set *analyze.BackupSet) {
-	p.describeBoundary(ctx, set, math.MaxUint64)
-	if set.LeftOutCount > 1 {
-		set.LeftOut += ", and " + prose.Count(set.LeftOutCount-1, "later transaction")
-	}
-}
-
-// describeBoundary reads until it has counted limit transactions after the point.
-func (p *Point) describeBoundary(ctx context.Context, set *analyze.BackupSet, limit uint64) {
-	set.Server, set.Backup, set.LogRange = p.describeServer(), p.describeBackup(), p.describeLogs()
-
-	end := p.End()
-	var names analyze.Names
-	i := -1
-	for l, gap := range p.Remainder().logs(ctx) {
-		if i++; gap != nil || i == 0 && l.Name != end.Log {
-			break
-		}
-
-		var d digest
-		_, _ = l.walkEvents(ctx, func(e *binlog.Event) { // the walk to the point has reported what cannot be read
-			if set.LeftOut == "" && (i > 0 || e.Offset >= p.Replay.last.Start) {
-				d.add(e)
-			}
-		}, func(x transaction) bool {
-			switch {
-			case i == 0 && x.End == end.Bytes:
-				set.LastIn = d.describe(x, &names)
-			case i == 0 && x.End < end.Bytes:
-			case !p.Reached: // no later transaction can be replayed
-				return false
-			default:
-				if set.LeftOutCount++; set.LeftOut == "" {
-					set.LeftOut = d.describe(x, &names)
-				}
-			}
-			return set.LeftOutCount < limit
-		})
-
-		if !p.Reached || set.LeftOutCount == limit {
-			break
-		}
-	}
-	set.Names = names.List
-}
 
 // A change is what a transaction does to one object. It has no values: they may be passwords or rows.
 type change struct {
@@ -160,7 +114,7 @@ func (d *digest) record(c change) {
 }
 
 // describe words the transaction that has just ended, and adds its names.
-func (d *digest) describe(x transaction, names *analyze.Names) string {
+func (d *digest) describe(x Transaction, names *analyze.Names) string {
 	name := func(database, object string) string {
 		names.Add(analyze.DatabaseName, database)
 		names.Add(analyze.TableName, object)
@@ -176,4 +130,42 @@ func (d *digest) describe(x transaction, names *analyze.Names) string {
 
 	what := prose.Either(len(texts) == 0, "a transaction", strings.Join(texts, "; ")) + prose.If(d.hasMore, "; ...")
 	return Clock(x.Time) + "  " + what + prose.If(x.GTIDText() != "", " (GTID %s)", x.GTIDText())
+}
+
+// A Subject is the databases of a backup. Logs that change only others are of another server.
+type Subject struct {
+	Databases       []string // as names or as directories; with none, all logs fit
+	IsOfApplication func(database string) bool
+}
+
+// A relation says whose databases some transactions change.
+type relation struct{ hasOwn, hasOther bool }
+
+func (s *Subject) newRelation() relation { return relation{hasOwn: len(s.Databases) == 0} }
+
+func (r *relation) add(s *Subject, d *digest) {
+	for _, c := range d.changes {
+		r.hasOwn = r.hasOwn || slices.Contains(s.Databases, c.database) || slices.Contains(s.Databases, frm.FileName(c.database))
+		r.hasOther = r.hasOther || c.database != "" && s.IsOfApplication(c.database)
+	}
+}
+
+func (r *relation) isForeign() bool { return r.hasOther && !r.hasOwn }
+
+// IsForeignTo reports whether logs change databases of an application, but none of the subject.
+func (s *Subject) IsForeignTo(ctx context.Context, logs iter.Seq[*Log]) bool {
+	r := s.newRelation()
+	for l := range logs {
+		if r.hasOwn {
+			break
+		}
+
+		var d digest
+		_, _ = l.walkEvents(ctx, d.add, func(Transaction) bool { // the replay reports what cannot be read
+			r.add(s, &d)
+			r.hasOwn = r.hasOwn || d.hasMore // a change that was not kept may be one
+			return !r.hasOwn
+		})
+	}
+	return r.isForeign()
 }

@@ -1,8 +1,7 @@
-package backups
+package logs
 
 import (
 	"io/fs"
-	"os"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -10,9 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
-	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
 
@@ -33,17 +31,24 @@ func FuzzFollow(f *testing.F) {
 		if err != nil {
 			return
 		}
-		dir := t.TempDir()
-		require.NoError(t, os.CopyFS(dir, fstest.MapFS{"binlog.000002": {Data: first}, "binlog.000003": {Data: second}}))
-		list, err := pathlist.Open(t.Context(), []pathlist.Path{{Path: dir}}, pathlist.Options{})
-		require.NoError(t, err)
-		defer list.Close()
-		logs := lists.Map(list.Entries[1:], func(e *pathlist.Entry) *Log { return newLog(t.Context(), e) })
+		logs := logsIn(t, fstest.MapFS{"binlog.000002": {Data: first}, "binlog.000003": {Data: second}})
 		position := mariabackup.LogPosition{File: "binlog.000002", Offset: 2787, GTIDs: "0-1-29"}
-		replay := follow(t.Context(), &Backup{Entry: list.Entries[0], Position: position, Verdict: &Verdict{Seqno: 29, HasSeqno: true}}, logs, &target).accepted
+		replay := Follow(t.Context(), &Start{Position: position, Seqno: 29, HasSeqno: true}, logs, &target, nil).Replay
 		if !target.IsSet() {
 			assert.GreaterOrEqual(t, replay.Transactions, uint64(4), "those of the first log")
 		}
 		assert.Equal(t, replay.Transactions > 0, len(replay.Logs) > 0)
 	})
+}
+
+// Two local statements on a replica have taken the numbers 9 and 10, which its source uses afterwards.
+func TestGTIDTargetPassesLocalStatements(t *testing.T) {
+	target, err := ParseTarget("0-1-9", time.UTC)
+	require.NoError(t, err)
+	f := &follower{target: &target, replayed: Reach{}}
+	for i, g := range []binlog.GTID{{Server: 1, Sequence: 8}, {Server: 2, Sequence: 9}, {Server: 2, Sequence: 10}, {Server: 1, Sequence: 9}} {
+		assert.Equal(t, i < 3, f.add(&Log{file: &file{}}, Transaction{GTID: g, HasGTID: true}), g)
+	}
+	assert.True(t, f.reached)
+	assert.EqualValues(t, 4, f.accepted.Transactions)
 }

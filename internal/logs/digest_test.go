@@ -1,11 +1,10 @@
-package backups
+package logs
 
 import (
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
@@ -29,7 +28,7 @@ func TestStatementsAreDescribedWithoutValues(t *testing.T) {
 	} {
 		var d digest
 		d.add(&binlog.Event{Header: binlog.Header{Type: binlog.QueryType}, Body: rowlog.NewStatement(statement, 0, 1).Body})
-		assert.Equal(t, "2026-03-14 09:30:00 UTC  "+want, d.describe(transaction{Time: time.Date(2026, 3, 14, 9, 30, 0, 0, time.UTC)}, &analyze.Names{}))
+		assert.Equal(t, "2026-03-14 09:30:00 UTC  "+want, d.describe(Transaction{Time: time.Date(2026, 3, 14, 9, 30, 0, 0, time.UTC)}, &analyze.Names{}))
 	}
 }
 
@@ -38,18 +37,6 @@ func TestBothNamesOfARenamedTableCanBeRedacted(t *testing.T) {
 	d.add(&binlog.Event{Header: binlog.Header{Type: binlog.QueryType}, Body: rowlog.NewStatement("RENAME TABLE shop.orders TO attic.sales", 0, 1).Body})
 
 	var names analyze.Names
-	d.describe(transaction{}, &names)
+	d.describe(Transaction{}, &names)
 	assert.Len(t, names.List, 4)
-}
-
-// Two local statements on a replica have taken the numbers 9 and 10, which its source uses afterwards.
-func TestGTIDTargetPassesLocalStatements(t *testing.T) {
-	target, err := ParseTarget("0-1-9", time.UTC)
-	require.NoError(t, err)
-	f := &follower{target: &target, replayed: reach{}}
-	for i, g := range []binlog.GTID{{Server: 1, Sequence: 8}, {Server: 2, Sequence: 9}, {Server: 2, Sequence: 10}, {Server: 1, Sequence: 9}} {
-		assert.Equal(t, i < 3, f.add(&Log{}, transaction{GTID: g, HasGTID: true}), g)
-	}
-	assert.True(t, f.reached)
-	assert.EqualValues(t, 4, f.accepted.Transactions)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
@@ -22,7 +23,8 @@ const (
 )
 
 // mysqlLog returns a closed log without checksums. It has the transactions from first to last of sourceA, and those before them as its previous set.
-func mysqlLog(first, last uint64) (log []byte, starts map[uint64]int64) {
+// Statements in the database shop follow them.
+func mysqlLog(first, last uint64, statements ...string) (log []byte, starts map[uint64]int64) {
 	le := binary.LittleEndian
 	log = []byte("\xfebin")
 	add := func(kind binlog.Type, body []byte) {
@@ -44,6 +46,10 @@ func mysqlLog(first, last uint64) (log []byte, starts map[uint64]int64) {
 		starts[n] = int64(len(log))
 		add(binlog.MySQLGTIDType, le.AppendUint64(append([]byte{0}, uuid...), n))
 		add(binlog.XIDType, le.AppendUint64(nil, n))
+	}
+	for _, text := range statements {
+		add(binlog.AnonymousGTIDType, make([]byte, 25))
+		add(binlog.QueryType, []byte("\x00\x00\x00\x00\x00\x00\x00\x00\x04\x00\x00\x00\x00shop\x00"+text))
 	}
 	add(binlog.StopType, nil)
 	return log, starts
@@ -68,11 +74,11 @@ func TestGTIDSetIsPlacedOnlyWhereALogContinuesIt(t *testing.T) {
 	first, inFirst := mysqlLog(1, 3)
 	third, inThird := mysqlLog(7, 9)
 	f := folderOf(t, fstest.MapFS{"bin.000001": {Data: first}, "bin.000003": {Data: third}})
-	for set, want := range map[string]Offset{
-		sourceA + ":1-2":                     {"bin.000001", inFirst[3]},
-		sourceA + ":1-6":                     {"bin.000003", inThird[7]},
-		sourceA + ":1-7," + sourceB + ":1-5": {"bin.000003", inThird[8]}, // its server was restored from another
-		sourceA + ":1-9":                     {"bin.000003", int64(len(third))},
+	for set, want := range map[string]logs.Offset{
+		sourceA + ":1-2":                     {Log: "bin.000001", Bytes: inFirst[3]},
+		sourceA + ":1-6":                     {Log: "bin.000003", Bytes: inThird[7]},
+		sourceA + ":1-7," + sourceB + ":1-5": {Log: "bin.000003", Bytes: inThird[8]}, // its server was restored from another
+		sourceA + ":1-9":                     {Log: "bin.000003", Bytes: int64(len(third))},
 		sourceA + ":1-5":                     {}, // in the missing log
 		sourceA + ":1-10":                    {},
 		sourceA + ":1:3":                     {},
@@ -81,7 +87,7 @@ func TestGTIDSetIsPlacedOnlyWhereALogContinuesIt(t *testing.T) {
 	} {
 		b := dumpWith(f, sqldump.Summary{GTIDSet: set})
 		f.Place(t.Context(), b)
-		assert.Equal(t, want, Offset{b.Position.File, b.Position.Offset}, set)
+		assert.Equal(t, want, logs.Offset{Log: b.Position.File, Bytes: b.Position.Offset}, set)
 	}
 }
 
@@ -94,13 +100,13 @@ func TestGTIDSetIsNotPlacedAmongInterleavedTransactions(t *testing.T) {
 	}
 	f := folderOf(t, fstest.MapFS{"bin.000001": {Data: log}})
 
-	for set, want := range map[string]Offset{
+	for set, want := range map[string]logs.Offset{
 		sourceA + ":1-2": {}, // a replay would either skip 3 or repeat 1
-		sourceA + ":1-3": {"bin.000001", starts[4]},
+		sourceA + ":1-3": {Log: "bin.000001", Bytes: starts[4]},
 	} {
 		b := dumpWith(f, sqldump.Summary{GTIDSet: set})
 		f.Place(t.Context(), b)
-		assert.Equal(t, want, Offset{b.Position.File, b.Position.Offset}, set)
+		assert.Equal(t, want, logs.Offset{Log: b.Position.File, Bytes: b.Position.Offset}, set)
 	}
 }
 
@@ -110,10 +116,10 @@ func TestGTIDOfMySQLIsATarget(t *testing.T) {
 	b := dumpWith(f, sqldump.Summary{GTIDSet: sourceA + ":1-2"})
 	f.Place(t.Context(), b)
 	for text, isReached := range map[string]bool{sourceA + ":4": true, sourceA + ":1-4": true, sourceB + ":4": false} {
-		target, err := ParseTarget(text, time.UTC)
+		target, err := logs.ParseTarget(text, time.UTC)
 		require.NoError(t, err)
-		got := follow(t.Context(), b, f.Logs, &target)
-		assert.Equal(t, isReached, got.reached, text)
-		assert.Equal(t, isReached, got.accepted.End.Offset == starts[5], text)
+		got := b.follow(t.Context(), f.Logs, &target, nil)
+		assert.Equal(t, isReached, got.Reached, text)
+		assert.Equal(t, isReached, got.Replay.End.Offset == starts[5], text)
 	}
 }
