@@ -159,6 +159,9 @@ func (v *Verifier) examinePhysical(ctx context.Context, e *examination) {
 	} else if err := v.examineFiles(ctx, e); err != nil {
 		e.leaveOpen(serverStarts, err.Error())
 	}
+	if needsStart := !v.folder.ForRows || v.folder.ForRestore; v.Options.Deep && needsStart {
+		e.examineBinaryLogs(ctx, assembly)
+	}
 	if e.Parent != nil && e.Record.Process() != e.Parent.Record.Process() {
 		e.addCaveat("the server was restarted or replaced since its base; if it received an SST or is another node, take a full backup")
 	}

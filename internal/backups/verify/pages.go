@@ -1,10 +1,13 @@
 package verify
 
 import (
+	"context"
+	"fmt"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -20,6 +23,24 @@ func (e *examination) describeDamage() string {
 		return "its base " + e.Parent.Name + " is damaged"
 	}
 	return ""
+}
+
+// examineBinaryLogs checks the logs of binlog_storage_engine=innodb. A server recovers with the current one, and refuses to start
+// if it reads a damaged page there (measured with MariaDB 12.3.3). Nothing shows that for an earlier log.
+func (e *examination) examineBinaryLogs(ctx context.Context, assembly *mariabackup.Assembly) {
+	found, err := assembly.CheckBinaryLogs(ctx)
+	if err != nil {
+		e.leaveOpen(fileIsReadable, "its binary logs could not be checked: "+err.Error())
+	}
+
+	for _, d := range found {
+		text := fmt.Sprintf("%s has a damaged page at byte %d", d.File, d.Offset)
+		if d.File == e.Record.Position.File {
+			e.contradict(pagesAreIntact, text+"; a server with binlog_storage_engine=innodb may refuse to start with it", d.File)
+		} else {
+			e.addCaveat(text + "; the backup does not end in that binary log")
+		}
+	}
 }
 
 // isSkipped reports whether the caller has no use for the table of a file.
