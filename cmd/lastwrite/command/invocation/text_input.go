@@ -30,6 +30,11 @@ func InLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 		return ""
 	}
 
+	// The rows of a dump can quote any message, as MariaDB's help tables do.
+	if slices.ContainsFunc(in.Entries, func(e *pathlist.Entry) bool { return e.Kind == pathlist.Dump }) {
+		return ""
+	}
+
 	// The logs of several nodes are no single log. Only a line that belongs to none of them can add anything.
 	isFromLog := func(f analyze.Finding) bool { return recovery.IsLogFinding(f) || f.Lead != "" }
 	showsLogs := slices.ContainsFunc(clusters, func(c analyze.Cluster) bool { return slices.ContainsFunc(c.Findings, isFromLog) })
