@@ -1,5 +1,7 @@
 package analyze
 
+import "github.com/lastwrite/lastwrite/kit/prose"
+
 // An AnswerKind says what a person has to do.
 type AnswerKind string
 
@@ -22,7 +24,7 @@ func (k AnswerKind) HasPlan() bool { return k != Wait && k != Choose && k != Res
 // with it, and it is the first plan.
 type Answer struct {
 	Kind     AnswerKind `json:"kind"`
-	Headline string     `json:"headline"`
+	Headline prose.Text `json:"headline"`
 	Loses    Losses     `json:"loses"`
 	Now      []Command  `json:"now"`            // in order
 	Then     []Command  `json:"then"`           // once the first node serves again
@@ -38,9 +40,9 @@ type Answer struct {
 	Parts AnswerParts `json:"-"`
 
 	// Happened is what the evidence proves about the outage. Where only Headline tells that, it is its beginning.
-	Happened string `json:"happened,omitempty"`
+	Happened prose.Text `json:"happened,omitempty"`
 	// Reason says why the plan departs from the vendor's guide, "" if it does not or Headline says why.
-	Reason string `json:"reason,omitempty"`
+	Reason prose.Text `json:"reason,omitempty"`
 
 	Choices []Choice `json:"choices,omitempty"` // with Choose: the plans that exclude each other
 }

@@ -1,9 +1,11 @@
 package analyze
 
+import "github.com/lastwrite/lastwrite/kit/prose"
+
 // An AnswerBlock is an answer as people read it. Every format prints the same one, and leaves out its empty fields.
 type AnswerBlock struct {
-	Headline string `json:"headline"` // the news, in one line
-	Tone     Tone   `json:"tone" redact:"keep"`
+	Headline prose.Text `json:"headline"` // the news, in one line
+	Tone     Tone       `json:"tone" redact:"keep"`
 
 	Cause []BlockLine `json:"cause,omitempty"`
 
@@ -29,8 +31,8 @@ const (
 
 // A BlockLine is a paragraph of an AnswerBlock, and the command that it introduces.
 type BlockLine struct {
-	Text string `json:"text"`
-	Run  string `json:"run,omitempty"`
+	Text prose.Text `json:"text"`
+	Run  string     `json:"run,omitempty"`
 }
 
 // A Refusal says why an input gives no plan, and what to do with it instead.
@@ -53,59 +55,63 @@ type AnswerParts struct {
 	State  []string    // what the plan says about the situation
 	First  []string
 	Fix    string // the task of a command that First has in full, "" for none
-	Do     string
+	Do     prose.Text
 	Later  []string // the tasks that are due during the steps
 
 	// MayServe is what to do first about servers that seem to run. IfUp is the command line for the case that they do.
-	MayServe, IfUp string
-	Serving        []string // the nodes that MayServe tells to leave running
-	ToClose        []string // the nodes to take away from the clients, because another side takes writes too
+	MayServe prose.Text
+	IfUp     string
+	Serving  []string // the nodes that MayServe tells to leave running
+	ToClose  []string // the nodes to take away from the clients, because another side takes writes too
 	// NoScript says why the plan has no script, and what would give one. It is a clause, "" if there is a script or no step.
-	NoScript string
+	NoScript prose.Text
 
-	Decision          string // the Headline without its Causes
-	Account           string // as in TitleParts, if the Headline begins with it
-	TellsWhatHappened bool   // the Headline has the answer's Happened
+	Decision          prose.Text // the Headline without its Causes
+	Account           prose.Text // as in TitleParts, if the Headline begins with it
+	TellsWhatHappened bool       // the Headline has the answer's Happened
 
 	// Options name the Choices, in their order. Assumption is what all their losses rest on, "" for nothing.
 	Options    []OptionPart
-	Assumption string
+	Assumption prose.Text
 
 	Referrals []Referral
 }
 
 // A CausePart is one or more sentences on why servers are down.
 type CausePart struct {
-	Text     string
+	Text     prose.Text
 	Findings []string `redact:"keep"` // the IDs of those that say no more than Text
 	IsNews   bool     // it precedes the errors, even without Findings
 }
 
 // An OptionPart describes a Choice.
 type OptionPart struct {
-	Name  string // the node from which it continues, or a number
-	Does  string // "" if Name says it
-	Keeps string // as in TitleParts
-	Loses string // without the assumption that all options share
+	Name  string     // the node from which it continues, or a number
+	Does  prose.Text // "" if Name says it
+	Keeps string     // as in TitleParts
+	Loses string     // without the assumption that all options share
 }
 
 // A Referral is a warning of a plan that sends the reader to the page of an error.
 type Referral struct {
-	Finding string `redact:"keep"`
-	Warning string // as the plan has it
-	Reason  string // "" if the loss statement gives it
+	Finding string     `redact:"keep"`
+	Warning string     // as the plan has it
+	Reason  prose.Text // "" if the loss statement gives it
 
 	IsPrecondition bool // the warning itself has the task
 }
 
-// TitleParts say which parts of a plan's Title belong under another label than Do. One that the Title does not have literally is ignored.
+// TitleParts are the sentences of a plan's Title by the labels of the answer block.
 type TitleParts struct {
-	State    []string // sentences on what is the matter
-	First    []string // preconditions
-	Keeps    string   // no part of Title: sentences on what tells the plan from the other options of a choice
-	Account  string   // the one of State that says which file is missing, with its period
-	Repeated string   // a sentence that a forbidden command of the plan says too
-	IfLost   []string // no part of Title: the absent members that another plan replaces once they are declared lost
+	IsDivided   bool         // otherwise all of Title belongs under Do
+	State       []prose.Text // sentences on what is the matter
+	First       []prose.Text // preconditions
+	Do          prose.Text   // the instructions
+	Preparation prose.Text   // the part of Do that is in Plan.Does
+	Account     prose.Text   // the one of State that says which file is missing, with its period
+
+	Keeps  prose.Text // no part of Title: sentences on what tells the plan from the other options of a choice
+	IfLost []string   // no part of Title: the absent members that another plan replaces once they are declared lost
 
 	Referrals []Referral
 }

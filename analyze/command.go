@@ -4,13 +4,14 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Command is one command line for the operator.
 type Command struct {
-	Node string `json:"node"` // where to run it, "" for any host
-	Run  string `json:"run"`
-	Why  string `json:"why"`
+	Node string     `json:"node"` // where to run it, "" for any host
+	Run  string     `json:"run"`
+	Why  prose.Text `json:"why"`
 	// Step is the number of its step in every output, 0 for a precondition.
 	Step int `json:"step,omitempty"`
 	// NoReturn marks the first command of a procedure that cannot be undone.
@@ -18,7 +19,7 @@ type Command struct {
 	// IsBackup marks the task of making a backup.
 	IsBackup bool `json:"backup,omitempty"`
 	// Does says in a few words what it does: "stop the service".
-	Does string `json:"does,omitempty"`
+	Does prose.Text `json:"does,omitempty"`
 	// Later says that it is done once the first node serves again.
 	Later bool `json:"later,omitempty" report:"-"`
 	// Check says that Why tells what it has to print before one goes on.

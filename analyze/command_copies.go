@@ -14,9 +14,6 @@ func ReplaceOutput(run, out string) string {
 	return outputPrefix.ReplaceAllStringFunc(run, func(prefix string) string { return strings.Replace(prefix, "OUT", out, 1) })
 }
 
-// IsRemote is Remote, also for the commands of plan files that predate that field.
-func (c *Command) IsRemote() bool { return c.Remote || strings.Contains(c.Run, "kubectl ") }
-
 // UsesCopies reports whether a command reads the output of repair.
 func UsesCopies(c Command) bool { return outputPrefix.MatchString(c.Run) }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Difference is how two nodes of one family compare. Each part of it is a
@@ -48,11 +49,11 @@ const (
 // A Section compares one thing that both nodes number: a log, a write-set
 // cache, the transactions of a table.
 type Section struct {
-	Title     string   `json:"title"` // "" for the only one
-	Noun      string   `json:"noun"`  // what is numbered: entry, seqno, TID
-	History   Relation `json:"history"`
-	Reason    string   `json:"reason"` // for History, without a full stop
-	Identical bool     `json:"identical"`
+	Title     prose.Text `json:"title"` // "" for the only one
+	Noun      string     `json:"noun"`  // what is numbered: entry, seqno, TID
+	History   Relation   `json:"history"`
+	Reason    prose.Text `json:"reason"` // for History, without a full stop
+	Identical bool       `json:"identical"`
 
 	Common    *Interval `json:"common"` // numbers that both sides reach
 	Equal     uint64    `json:"equal"`

@@ -4,16 +4,19 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // An Incident is the account of an outage for a ticket. Summary is the other fields as one paragraph.
 type Incident struct {
-	Summary  string         `json:"summary"`
+	Summary  prose.Text     `json:"summary"`
 	Outages  []Outage       `json:"outages"`
-	Cause    string         `json:"cause"`    // of failed starts, and the errors in the data; "" if none was found
-	Decision string         `json:"decision"` // the plan, or why there is none yet
-	Loss     string         `json:"loss"`     // "" without a plan
+	Cause    prose.Text     `json:"cause"`    // of failed starts, and the errors in the data; "" if none was found
+	Decision prose.Text     `json:"decision"` // the plan, or why there is none yet
+	Loss     prose.Text     `json:"loss"`     // "" without a plan
 	Recovery *RecoveryCheck `json:"recovery,omitempty"`
+
+	BeforeLoss prose.Text `json:"-"` // the part of Summary that precedes Loss
 
 	// DownSince is when the last node went down. It is zero unless that is known in UTC.
 	DownSince time.Time `json:"-"`
@@ -24,7 +27,7 @@ type Outage struct {
 	Node string     `json:"node"`
 	Kind OutageKind `json:"kind"`
 	Time string     `json:"time"` // as in Moment, "" if unknown; of a killed server, its last sign of life
-	Text string     `json:"text"` // follows the name of the node
+	Text prose.Text `json:"text"` // follows the name of the node
 
 	IsBackup bool `json:"backup,omitempty"` // the entry stands for the backup of a restore, and for no server
 }
@@ -43,8 +46,8 @@ const (
 
 // A RecoveryCheck is the comparison of a cluster with the analysis of its outage.
 type RecoveryCheck struct {
-	Confirmed bool   `json:"confirmed"`
-	Text      string `json:"text"`
+	Confirmed bool       `json:"confirmed"`
+	Text      prose.Text `json:"text"`
 	// PositionsOnly says that nothing contradicts the recovery, but that only positions could be compared.
 	PositionsOnly bool `json:"positions_only,omitempty"`
 	// Unseen says what could not be checked about the servers. It is set only if nothing contradicts the recovery.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A LossKind is the form of a loss statement.
@@ -21,17 +22,17 @@ const (
 
 // Losses sum up what an answer gives up.
 type Losses struct {
-	Known   bool   `json:"known"` // proven: everybody who could be ahead was read
-	Entries uint64 `json:"entries"`
-	Text    string `json:"text"`
+	Known   bool       `json:"known"` // proven: everybody who could be ahead was read
+	Entries uint64     `json:"entries"`
+	Text    prose.Text `json:"text"`
 
 	Kind   LossKind `json:"kind,omitempty" redact:"keep"`
 	Amount string   `json:"amount,omitempty"` // LosesData: what is lost, as in "5 transactions"
 	Caveat string   `json:"caveat,omitempty"` // the end of Text: its conditions and risks
 
 	// Discards and Earlier divide the statement if something was, or may have been, lost before the plan. Both are sentences.
-	Discards string `json:"discards,omitempty"`
-	Earlier  string `json:"earlier,omitempty"`
+	Discards prose.Text `json:"discards,omitempty"`
+	Earlier  prose.Text `json:"earlier,omitempty"`
 
 	// Settled has a dated sentence for each proven loss of an earlier incident or a finished recovery. It changes neither Kind nor Known.
 	Settled []string `json:"settled,omitempty"`

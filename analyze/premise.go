@@ -43,17 +43,17 @@ type PremiseID string
 
 // A Premise is one thing that has to be true for a good verdict. Only the methods of Claim make one.
 type Premise struct {
-	ID      PremiseID `json:"id" redact:"keep"`
-	Subject string    `json:"subject"` // a node, a backup or a table; "" for the whole
-	Support Support   `json:"support"`
-	Text    string    `json:"text"` // a clause: what is shown, assumed or contradicted, or why nothing is known
+	ID      PremiseID  `json:"id" redact:"keep"`
+	Subject string     `json:"subject"` // a node, a backup or a table; "" for the whole
+	Support Support    `json:"support"`
+	Text    prose.Text `json:"text"` // a clause: what is shown, assumed or contradicted, or why nothing is known
 	// Standing marks an assumption that holds for every outage, and so stays off the first screen.
 	Standing bool       `json:"standing"`
 	Evidence []Evidence `json:"evidence"`
 	// Risk is a sentence on what is gone if an assumption about durability is false. Text then names no cost.
 	Risk string `json:"risk,omitempty"`
 	// Remedy is the way to end a doubt or a condition, as an imperative clause. The gate adds the usual one where it is missing.
-	Remedy string `json:"remedy,omitempty"`
+	Remedy prose.Text `json:"remedy,omitempty"`
 	// Advice is what a reader does for the Remedy, where that only names a page or an input. It is an imperative clause too.
 	Advice string `json:"-"`
 	// Finding is the ID of the page that the Remedy names, "" if it names none.

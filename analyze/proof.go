@@ -163,10 +163,22 @@ func (p *Plan) Sequel(id, base, title string, commands ...Command) Plan {
 	}
 }
 
-// Stating returns the plan with sentences of its Title marked as an account of the situation.
-func (p Plan) Stating(sentences ...string) Plan {
-	p.Parts.State = slices.Concat(sentences, p.Parts.State)
+// Stating returns the plan with an account of the situation in front of its Title.
+func (p Plan) Stating(state prose.Text) Plan {
+	if state == "" {
+		return p
+	}
+	p.Parts.Do, p.Parts.IsDivided = p.Instructions(), true
+	p.Title, p.Parts.State = prose.Then(state, p.Title), slices.Concat([]prose.Text{state}, p.Parts.State)
 	return p
+}
+
+// Instructions returns the part of Title that says what to do.
+func (p *Plan) Instructions() prose.Text { return prose.Either(p.Parts.IsDivided, p.Parts.Do, p.Title) }
+
+// Retitle replaces all of Title with instructions.
+func (p *Plan) Retitle(title prose.Text) {
+	p.Title, p.Parts.IsDivided, p.Parts.State, p.Parts.First = title, false, nil, nil
 }
 
 // A Remainder says which conclusions about a node do not depend on its files of a newer format. Each includes those before it.
@@ -185,7 +197,7 @@ const (
 // does not know: it changes nothing.
 func NeedsNewer(nodes []string) Plan {
 	state := "This version of lastwrite is too old for the files of " + prose.Join(nodes)
-	title := state + ". Upgrade lastwrite, and change nothing on the nodes until then"
+	const title = "Upgrade lastwrite, and change nothing on the nodes until then"
 	return Request("newer-lastwrite", title, "a newer release wrote these files").Stating(state)
 }
 

@@ -26,7 +26,7 @@ type BackupSet struct {
 	Start        int64      `json:"start,omitempty"` // offset in the first of them
 	Stop         int64      `json:"stop,omitempty"`  // offset in the last
 	Transactions uint64     `json:"transactions,omitempty"`
-	Reaches      string     `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
+	Reaches      prose.Text `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
 	// Decoding is PlainDecoding or FilteredDecoding. It is "" without logs, and in a bundle whose logs were not checked for that.
 	Decoding string `json:"decoding,omitempty" redact:"keep"`
@@ -36,7 +36,7 @@ type BackupSet struct {
 	Prepared        int  `json:"prepared,omitempty"`
 	CommitsPrepared bool `json:"commits_prepared,omitempty"`
 	// Shortfall says why the set ends before the requested point or before its logs do, or has damage that the user has not accepted. It is "" otherwise.
-	Shortfall string `json:"shortfall,omitempty"`
+	Shortfall prose.Text `json:"shortfall,omitempty"`
 	// Obstacle has the parts of Shortfall. SetObstacle sets both.
 	Obstacle Obstacle `json:"obstacle,omitzero"`
 	// Time and Position are the parts of Reaches. Read them with Point.
@@ -72,8 +72,8 @@ type BackupSet struct {
 
 // An Obstacle is why a restore gets no script until the user accepts it.
 type Obstacle struct {
-	Reason string `json:"reason"` // a clause
-	Accept string `json:"accept"` // a clause with the flags that ask for this very restore
+	Reason prose.Text `json:"reason"` // a clause
+	Accept string     `json:"accept"` // a clause with the flags that ask for this very restore
 
 	IsEarlyEnd bool `json:"early_end,omitempty"` // the restore ends before its target, or before the logs do
 	IsGap      bool `json:"gap,omitempty"`       // a missing or damaged log is the reason for that
@@ -118,18 +118,18 @@ func doubtOfLeftOut(transactions uint64) string {
 
 // A RestoreSummary is what the page of a restore shows.
 type RestoreSummary struct {
-	Point     string   `json:"point,omitempty"` // its time and position
-	Time      string   `json:"-" redact:"keep"` // the parts of Point
-	Position  string   `json:"-" redact:"keep"`
-	IsCluster bool     `json:"cluster"`
-	Hosts     []string `json:"hosts"` // the first receives the backup
-	From      string   `json:"from,omitempty"`
-	Server    string   `json:"server,omitempty"`
-	Backup    string   `json:"backup,omitempty"`
-	Logs      string   `json:"logs,omitempty"`
-	LastIn    string   `json:"last_in,omitempty"`
-	LeftOut   string   `json:"left_out,omitempty"`
-	Keeps     string   `json:"keeps,omitempty"`
+	Point     prose.Text `json:"point,omitempty"` // its time and position
+	Time      string     `json:"-" redact:"keep"` // the parts of Point
+	Position  string     `json:"-" redact:"keep"`
+	IsCluster bool       `json:"cluster"`
+	Hosts     []string   `json:"hosts"` // the first receives the backup
+	From      string     `json:"from,omitempty"`
+	Server    string     `json:"server,omitempty"`
+	Backup    string     `json:"backup,omitempty"`
+	Logs      string     `json:"logs,omitempty"`
+	LastIn    string     `json:"last_in,omitempty"`
+	LeftOut   string     `json:"left_out,omitempty"`
+	Keeps     string     `json:"keeps,omitempty"`
 
 	LeftOutCount uint64   `json:"left_out_transactions,omitempty"` // in the logs; the server may have written more
 	Databases    []string `json:"databases,omitempty"`             // of the application, at the point

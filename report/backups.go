@@ -70,12 +70,12 @@ type BackupSummary struct {
 type Series struct {
 	Name      string        `json:"name"`
 	Verdict   string        `json:"verdict" redact:"keep"`          // good, passed, bad, unchecked
-	Reason    string        `json:"reason"`                         // why it is not good
+	Reason    prose.Text    `json:"reason"`                         // why it is not good
 	Newest    *RestorePoint `json:"newest"`                         // nil if nothing can be restored
 	Size      int64         `json:"size"`                           // stored bytes of the backups that restore Newest, or of the encrypted file
 	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if its paths or its rhythm say so
 	Database  string        `json:"database,omitempty"`             // of dumps that have only one
-	Warning   string        `json:"warning"`
+	Warning   prose.Text    `json:"warning"`
 	IsRetired bool          `json:"retired,omitempty"` // its only database was dropped, so it needs no further backup
 
 	Schedule string    `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
@@ -150,16 +150,16 @@ const (
 
 // A Backup is one run of a backup tool.
 type Backup struct {
-	Name     string `json:"name"`
-	Path     string `json:"path"`
-	Kind     string `json:"kind" redact:"keep"` // full, incremental, dump, copy, missing, encrypted, unread
-	Moment          // the end of the run, or else the last change of its files
-	Server   string `json:"server"`  // version of its source
-	History  string `json:"history"` // Galera's cluster UUID
-	Position string `json:"position"`
-	Parent   string `json:"parent"`                // the base of an increment
-	Verdict  string `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
-	Reason   string `json:"reason"`                // why it is not good
+	Name     string     `json:"name"`
+	Path     string     `json:"path"`
+	Kind     string     `json:"kind" redact:"keep"` // full, incremental, dump, copy, missing, encrypted, unread
+	Moment              // the end of the run, or else the last change of its files
+	Server   string     `json:"server"`  // version of its source
+	History  string     `json:"history"` // Galera's cluster UUID
+	Position string     `json:"position"`
+	Parent   string     `json:"parent"`                // the base of an increment
+	Verdict  string     `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
+	Reason   prose.Text `json:"reason"`                // why it is not good
 
 	Series string `json:"series,omitempty"`
 	Size   int64  `json:"size,omitempty"`   // stored bytes
@@ -192,11 +192,11 @@ type LogRange struct {
 
 // A LogGap is a place at which the binary logs cannot be followed.
 type LogGap struct {
-	Log        string    `json:"log"`
-	Text       string    `json:"text"`
-	From       time.Time `json:"from,omitzero"`
-	To         time.Time `json:"to,omitzero"`
-	EndsReplay bool      `json:"ends_replay"`       // it is the first one after the backup of the newest point
-	IsFault    bool      `json:"is_fault"`          // it ends the replay of a series, and encryption is not the cause
-	IsWarning  bool      `json:"warning,omitempty"` // it is an earlier one, which the warning of a series names
+	Log        string     `json:"log"`
+	Text       prose.Text `json:"text"`
+	From       time.Time  `json:"from,omitzero"`
+	To         time.Time  `json:"to,omitzero"`
+	EndsReplay bool       `json:"ends_replay"`       // it is the first one after the backup of the newest point
+	IsFault    bool       `json:"is_fault"`          // it ends the replay of a series, and encryption is not the cause
+	IsWarning  bool       `json:"warning,omitempty"` // it is an earlier one, which the warning of a series names
 }

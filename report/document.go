@@ -3,7 +3,10 @@
 // nothing.
 package report
 
-import "github.com/lastwrite/lastwrite/analyze"
+import (
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
 
 // Schema is the version of the JSON report. Additive changes keep it.
 const Schema = "lastwrite.report/1"
@@ -65,7 +68,10 @@ type CustodyInput struct {
 type Note struct {
 	Severity analyze.Severity `json:"severity" redact:"keep"`
 	Path     string           `json:"path"`
-	Text     string           `json:"text"`
+	Text     prose.Text       `json:"text"`
+
+	// Kind says what an unread entry is, for a bundle. It is a source.StrangerKind.
+	Kind string `json:"-" redact:"keep"`
 
 	// Refusal divides Text for a page that has no other answer. It may be empty.
 	Refusal analyze.Refusal `json:"-"`

@@ -52,7 +52,7 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 		if !slices.ContainsFunc(c.Nodes, hasData) {
 			answerWithoutPosition(a, c)
 		}
-		a.headline.action += lastResort(c)
+		a.headline.instruct(lastResort(c))
 		a.Inspect = offerDump(c, "", given)
 		a.Now = append(lists.Map(c.StartFailures, causeFix), askForBackup(c)...)
 		return
@@ -70,7 +70,7 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 		p = &c.Plans[0]
 	}
 	a.Kind, a.headline.action, a.Loses = cmp.Or(p.Kind, analyze.Repair), p.Title, LossesOf(c, p)
-	a.headline.title = p.Parts
+	a.headline.do, a.headline.title = p.Instructions(), p.Parts
 
 	waits := v.Provisional && !p.NeedsOnlyMajority
 	if waits {
@@ -93,7 +93,7 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 // A member's local.db has to go too: with it, the daemon waits for its cluster.
 func lastResort(c *analyze.Cluster) string {
 	tool := phrase.ImportCommand(c)
-	return prose.If(tool != "", ` If the database is gone for good, stop the daemon on each host, rename its directory "database", and start it. `+
+	return prose.If(tool != "", `If the database is gone for good, stop the daemon on each host, rename its directory "database", and start it. `+
 		`Then "%s" imports that host's instances and volumes from their storage pools.`, tool)
 }
 
@@ -147,12 +147,12 @@ func askToReadAll(a *draft, u *analyze.Unread, analysis string) {
 	a.Never = append(a.Never, analyze.Command{Why: "start or bootstrap any node before every file has been read"})
 	switch {
 	case u.Denied && u.Bundled:
-		a.headline.action += " Create the bundle again, and run with sudo."
+		a.headline.instruct("Create the bundle again, and run with sudo.")
 	case u.Denied:
-		a.headline.action += " Run with sudo."
+		a.headline.instruct("Run with sudo.")
 		a.Now = append(a.Now, analyze.Command{Run: "sudo " + analysis})
 	default:
-		a.headline.action += " Make a complete copy, and analyze that."
+		a.headline.instruct("Make a complete copy, and analyze that.")
 	}
 }
 
@@ -220,17 +220,17 @@ func toChooseFrom(c *analyze.Cluster, first *analyze.Plan) []analyze.Plan {
 func (r *rerun) askForMissing(a *draft, c *analyze.Cluster) {
 	missing, best := c.Verdict.Missing, c.Verdict.Recommended
 	members := prose.If(!slices.ContainsFunc(missing, untypable), "%s ", prose.Verb(len(missing), "member", "members"))
-	a.headline.action = fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
+	instruction := fmt.Sprintf("Do not start anything yet: %s%s %s not provided and may be ahead.",
 		members, prose.Join(lists.Map(missing, c.MemberLabel)), prose.Verb(len(missing), "was", "were"))
 	if len(missing) == 1 && len(c.Verdict.OneOf) > 0 {
 		n := max(c.Verdict.Unidentified, 1)
-		a.headline.action = fmt.Sprintf("Do not start anything yet: %s not provided and may be ahead. The files do not show which of %s %s.",
+		instruction = fmt.Sprintf("Do not start anything yet: %s not provided and may be ahead. The files do not show which of %s %s.",
 			prose.Verb(n, "one member was", prose.Count(n, "member")+" were"), prose.Join(c.Verdict.OneOf), prose.Verb(n, "it is", "they are"))
 	}
-	a.headline.title = analyze.TitleParts{}
+	a.headline.say("", instruction)
 	if best != "" && len(c.Nodes) > 1 {
 		a.headline.title.State = []string{mostAdvancedSoFar(c)}
-		a.headline.action += " " + mostAdvancedSoFar(c)
+		a.headline.mention(mostAdvancedSoFar(c))
 	}
 	if slices.ContainsFunc(missing, untypable) {
 		a.Now = append(a.Now, analyze.Command{Run: r.WithPaths(r.Paths).Line("analyze") + " NAME=DIRECTORY", Why: "once you have the missing data " +
@@ -283,8 +283,8 @@ func untypable(name string) bool {
 func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	a.Kind = analyze.Choose
 	decision, costs := choices(c, ways)
-	a.headline.describeOptions(c, ways, costs)
-	a.headline.action = "Your decision: " + decision
+	a.headline.say("", "Your decision: "+decision)
+	a.headline.describeOptions(c, ways)
 	a.Loses = unstated("each choice loses the writes that only the other side has")
 	if areOptions(ways) { // states of one node need not be two sides: one can have all that the other has
 		a.Loses = unstated("the loss depends on the option")
@@ -293,10 +293,10 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
 		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
 		a.headline.question = cmp.Or(append(questions, whichUsed(c.Parted))...)
-		a.headline.action += " " + a.headline.question
+		a.headline.mention(a.headline.question)
 		a.Now = append(a.Now, compareSides(c, r.Request, base, ways[i].Base)...)
 	}
-	a.headline.action += costs
+	a.headline.mention(strings.TrimSpace(costs))
 	for _, p := range ways {
 		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + recovery.Line(" --plan %s", p.ID), Why: "to see the steps " + choiceLabel(&p, ways) + ", run"})
 		a.Choices = append(a.Choices, analyze.Choice{Plan: p.ID, Loses: LossesOf(c, &p), Run: a.Now[len(a.Now)-1].Run})

@@ -14,7 +14,7 @@ import (
 // choices words a decision: between nodes to continue from, or between plans for the same node. Each sentence of costs follows a space.
 func choices(c *analyze.Cluster, plans []analyze.Plan) (decision, costs string) {
 	if areOptions(plans) {
-		return fmt.Sprintf("there are %d options.", len(plans)) + listOptions(c, plans), ""
+		return fmt.Sprintf("there are %d options.", len(plans)), listOptions(c, plans)
 	}
 	var firsts []analyze.Plan // of each base
 	for _, p := range plans {
@@ -55,13 +55,7 @@ func sharedCondition(plans []analyze.Plan) string {
 }
 
 // describeOptions gives the block a table in the place of the headline's sentences on each option.
-func (h *headline) describeOptions(c *analyze.Cluster, plans []analyze.Plan, costs string) {
-	h.title = analyze.TitleParts{}
-	h.ofOptions = []string{costs}
-	if areOptions(plans) {
-		h.ofOptions = []string{listOptions(c, plans)}
-	}
-
+func (h *headline) describeOptions(c *analyze.Cluster, plans []analyze.Plan) {
 	provided := sharedCondition(plans)
 	h.assumption = prose.If(provided != "", "These choices assume that %s.", provided)
 

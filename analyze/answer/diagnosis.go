@@ -93,7 +93,7 @@ func offerRejoin(a *draft, c *analyze.Cluster) {
 	rejoin.Run = analyze.Task("Start " + nodes + " normally, without a bootstrap.")
 	if len(c.StartFailures) == 0 {
 		a.headline.question = "First check whether " + condition + "."
-		a.headline.action += " " + a.headline.question
+		a.headline.mention(a.headline.question)
 		a.Then = append(a.Then, rejoin)
 		return
 	}

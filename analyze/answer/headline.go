@@ -26,18 +26,18 @@ type headline struct {
 	mayRun       string              // which servers seem to run
 	ifNotRunning string              // a condition: they do not serve
 	otherCopy    string              // a better copy of the data, which has to be looked for first
-	action       string
+	action       string              // say, instruct and mention build it together with do
 
 	laterTask string   // as causeTask, if the steps begin without it
 	serving   []string // the nodes of mayRun, if another plan would leave them running. mayRun then has the fixes
 	toClose   []string // the nodes of stopClients, if another side takes writes too
 	ifUp      string   // the command line that names running servers
 
-	// These are parts of action that the block has under another label than Do.
+	// These are the parts of action by the labels of the block.
+	do         prose.Text
 	title      analyze.TitleParts
 	fix        analyze.Command // it says more than causeTask, if it is set
 	question   string          // what to find out first
-	ofOptions  []string        // the sentences on the options of a choice
 	options    []analyze.OptionPart
 	assumption string
 }
@@ -66,9 +66,17 @@ func runningFlags(nodes []string) string {
 
 // say replaces the action with an account of the situation and an instruction. Either may be "".
 func (h *headline) say(state, instruction string) {
-	h.action = strings.TrimSpace(state + " " + instruction)
+	h.action, h.do = prose.Paragraph(state, instruction), instruction
 	h.title = analyze.TitleParts{State: []string{state}}
 }
+
+// instruct adds sentences that belong under Do. They may be "".
+func (h *headline) instruct(sentences prose.Text) {
+	h.action, h.do = prose.Paragraph(h.action, sentences), prose.Paragraph(h.do, sentences)
+}
+
+// mention adds sentences that the block has elsewhere. They may be "".
+func (h *headline) mention(sentences prose.Text) { h.action = prose.Paragraph(h.action, sentences) }
 
 func conditional(c *analyze.Cluster, condition, text string) string {
 	if condition == "" {

@@ -19,24 +19,12 @@ func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 		parts.Account = h.title.Account
 	}
 
-	action := h.action
-	take := func(sentences []string) (taken []string) {
-		for _, sentence := range sentences {
-			if rest, ok := withoutSentence(action, sentence); ok {
-				action, taken = rest, append(taken, strings.TrimSuffix(sentence, ".")+".")
-			}
-		}
-		return taken
-	}
-
-	parts.State = take(h.title.State)
-	parts.First = take(h.title.First)
-	take(slices.Concat([]string{h.title.Repeated, h.question}, h.ofOptions)) // other fields say it
+	parts.State, parts.First = allEnded(h.title.State), allEnded(h.title.First)
 
 	// A precondition of the steps says what ifDown says.
-	if action != "" {
+	if h.do != "" {
 		ifNoOther := prose.If(h.otherCopy != "", "If there is no better copy of the data, ")
-		parts.Do = conditional(c, h.ifNotRunning, conditional(c, ifNoOther, action))
+		parts.Do = conditional(c, h.ifNotRunning, conditional(c, ifNoOther, h.do))
 	}
 
 	// Beside servers that run, Do may be a wait. It cannot end well before the fix, so the line has to ask for it.
@@ -55,19 +43,12 @@ func (h *headline) parts(c *analyze.Cluster) analyze.AnswerParts {
 	return parts
 }
 
-// withoutSentence takes a sentence and its full stop out of a text. ok is false if the text does not have it.
-func withoutSentence(text, sentence string) (rest string, ok bool) {
-	sentence = strings.TrimSuffix(strings.TrimSpace(sentence), ".")
-	if sentence == "" {
-		return text, false
+// allEnded ends the texts that are not empty.
+func allEnded(texts []prose.Text) (ended []prose.Text) {
+	for _, text := range texts {
+		if text != "" {
+			ended = append(ended, prose.Ended(text))
+		}
 	}
-
-	before, after, found := strings.Cut(text, sentence)
-	isWhole := after == "" || strings.HasPrefix(after, ".")
-	if !found || !isWhole {
-		return text, false
-	}
-
-	after = strings.TrimSpace(strings.TrimPrefix(after, "."))
-	return strings.TrimSpace(before + after), true
+	return ended
 }

@@ -8,11 +8,13 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/analyze/findings"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // An Entry describes one finding.
 type Entry struct {
-	ID, Severity, Title string
+	ID, Severity string
+	Title        prose.Text
 }
 
 // All returns every entry in the order of the IDs.

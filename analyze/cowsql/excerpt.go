@@ -111,8 +111,8 @@ func ancientCluster(e *analyze.Excerpt) analyze.Cluster {
 	found.Found[0].Title = "The database has the logs.db format of LXD 3.14 or older"
 	found.Found[0].Severity = analyze.Warning
 	request := plans.AskToUpgrade(n.Name)
-	request.Title.Lead = "LXD 3.0 to 3.14 write these files, so the listing shows no fault. Provide the daemon's complete log. " +
-		"Only if a newer LXD refuses to start on them, see lastwrite explain LWC068."
+	request.Title.SetOpening("LXD 3.0 to 3.14 write these files, so the listing shows no fault. Provide the daemon's complete log. " +
+		"Only if a newer LXD refuses to start on them, see lastwrite explain LWC068.")
 
 	return analyze.Cluster{
 		System: "cowsql", Product: "lxd", Nodes: []*analyze.Node{n}, Verdict: analyze.Verdict{Reason: why}, Findings: found.Found, Plans: plan.Build(request),

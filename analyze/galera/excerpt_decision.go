@@ -62,27 +62,30 @@ func (r *remnant) isListed() bool {
 
 // withCause makes the fix the first step of a plan that starts servers.
 func withCause(p plan.Draft, logs *recovery.LogReading, remarks []string) plan.Draft {
-	state := append(slices.Clone(remarks), logs.Failure())
 	switch {
 	case len(logs.Troubles) == 0:
 	case logs.Troubles[0].IsCertain():
-		remarks = append(remarks, logs.Failure(), "Fix this cause before any other step.")
+		p.Title.Instruct("Fix this cause before any other step.")
+		p.Title.Tell(logs.Failure())
 		p.Preface = slices.Insert(p.Preface, 0, logs.Troubles[0].Remedy())
 	case logs.Troubles[0].Run.State == startlog.Failed:
-		remarks = append(remarks, logs.Failure())
+		p.Title.Tell(logs.Failure())
 	}
+	return withRemarks(p, remarks)
+}
 
-	p.Title.State = append(p.Title.State, state...)
-	p.Title.Lead = strings.Join(append(remarks, p.Title.Lead), " ")
-	return p
+// withRemarks puts sentences on the text in front of the title.
+func withRemarks(d plan.Draft, remarks []string) plan.Draft {
+	for _, remark := range slices.Backward(remarks) {
+		d.Title.Tell(remark)
+	}
+	return d
 }
 
 // draftUnranked is the answer for state files and listings that cannot be ranked.
 func draftUnranked(objection string, nodes []*remnant, logs *recovery.LogReading, remarks []string) plan.Draft {
-	remarks = slices.Concat(remarks, describeBareSeqnos(nodes))
-	title := strings.TrimSpace(strings.Join(append(remarks, logs.Failure()), " ")) + " " + objection
-	d := plan.AskForFiles(strings.TrimSpace(title), lists.Map(nodes, (*remnant).host))
-	d.Title.State = append(slices.Clone(remarks), logs.Failure())
+	remarks = slices.Concat(remarks, describeBareSeqnos(nodes), []string{logs.Failure()})
+	d := withRemarks(plan.AskForFiles(objection, lists.Map(nodes, (*remnant).host)), remarks)
 
 	host := nodes[0].host()
 	if _, isGuess := nodes[0].shownProduct(); isGuess {

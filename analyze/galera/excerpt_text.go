@@ -29,8 +29,7 @@ func explainText(c *analyze.Cluster, nodes []*remnant, logs *recovery.LogReading
 	}
 
 	remarks = slices.Concat(remarks, describeStatus(nodes, logs), quoteSplit(nodes, logs))
-	d := plan.AskForFiles(logs.Headline(remarks...), lists.Map(nodes, (*remnant).host))
-	d.Title.State = []string{d.Title.Lead}
+	d := plan.AskForFiles("", lists.Map(nodes, (*remnant).host)).Because(logs.Headline(remarks...))
 
 	d.Preface = slices.Concat(logs.Remedies(), []analyze.Command{checkEveryStatus(host, logs.Place(host))}, logs.LogRequest(host))
 	if logs.HasQuorumLoss() || slices.ContainsFunc(nodes, (*remnant).lacksQuorum) {

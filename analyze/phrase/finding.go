@@ -16,7 +16,7 @@ import (
 type Topic struct {
 	ID       string
 	Severity analyze.Severity
-	Title    string
+	Title    prose.Text
 	Points   []Point
 }
 
@@ -24,7 +24,7 @@ type Topic struct {
 // cluster.
 type Point struct {
 	Nodes    []string
-	Detail   string
+	Detail   prose.Text
 	Evidence []analyze.Evidence
 }
 

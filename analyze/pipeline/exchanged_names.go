@@ -28,7 +28,7 @@ func withoutExchangedNames(c *analyze.Cluster) {
 	}
 	facts := lists.Map(exchanged, func(n *analyze.Node) string { return prose.Name(n.Name) + " has the files of " + n.Identity.Address })
 	state := "The copies are mixed up: " + prose.Join(facts)
-	title := state + ". Rename them, or provide them as NAME=DIRECTORY, and analyze again"
+	const title = "Rename them, or provide them as NAME=DIRECTORY, and analyze again"
 	ask := analyze.RequestInstead(&analyze.Plan{}, title, "the copies have each other's names").Stating(state)
 	ask.ID = "rename-copies"
 	ask.Never = []analyze.Command{{Why: "edit, start or bootstrap any node by the names in this report"}}

@@ -96,11 +96,11 @@ func askWhichDirectory(p *analyze.Plan, n *analyze.Node, used string) analyze.Pl
 	own := hostDirectory(n)
 	task := fmt.Sprintf("If the current data is in %[1]s, make it available, and copy it or collect this host with --path %[1]s. "+
 		"To use %[2]s instead, stop the server and set that directory in its configuration. Then collect and analyze again.", used, own)
-	title := fmt.Sprintf("The data of %s is in %s, but its server is configured to use %s", n.Name, own, used)
+	state := fmt.Sprintf("The data of %s is in %s, but its server is configured to use %s", n.Name, own, used)
 	if p.Base == n.Name {
-		title += ". Among the analyzed directories, the recovery needs " + own
+		state += ". Among the analyzed directories, the recovery needs " + own
 	}
-	ask := analyze.RequestInstead(p, title, "a start would not use the data of "+n.Name).Stating(title)
+	ask := analyze.RequestInstead(p, "", "a start would not use the data of "+n.Name).Stating(state)
 	ask.Commands = []analyze.Command{{Node: n.Name, Run: analyze.Task(task), Does: "choose the data directory"}}
 	ask.Never = []analyze.Command{{Why: "bootstrap any node, or start the server of " + n.Name + ", before the new analysis"}}
 	if p.Kind == analyze.Choose {

@@ -73,8 +73,8 @@ func planWithoutSteps(c *analyze.Cluster, newer []*analyze.Node, unread string) 
 
 	serving := lists.Where(c.Nodes, func(n *analyze.Node) bool { return n.Observed.IsUp() && n.WitnessPremise().Holds() })
 	if len(serving) > 0 {
-		p.Title = fmt.Sprintf("Keep %s running: %s clients. %s",
-			prose.Join(lists.Map(serving, name)), prose.Verb(len(serving), "it serves", "they serve"), p.Title)
+		keep := fmt.Sprintf("Keep %s running: %s clients", prose.Join(lists.Map(serving, name)), prose.Verb(len(serving), "it serves", "they serve"))
+		p.Title, p.Parts.Do = prose.Then(keep, p.Title), prose.Then(keep, p.Parts.Do)
 	}
 	return p
 }

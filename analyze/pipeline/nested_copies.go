@@ -41,7 +41,7 @@ func (r *run) withoutNestedCopies(c *analyze.Cluster) {
 
 	verb := prose.Verb(len(outer), " contains", " each contain")
 	state := prose.Join(outer) + verb + " a second data directory (" + prose.Join(inner) + "), as a repeated cp -r leaves it"
-	title := state + ". Copy each node into a new, empty directory, and analyze again. If the inner one is on the server too, leave it out of the copy"
+	const title = "Copy each node into a new, empty directory, and analyze again. If the inner one is on the server too, leave it out of the copy"
 	ask := analyze.RequestInstead(&analyze.Plan{}, title, "the copies may be from an earlier outage").Stating(state)
 	ask.ID = "copy-again"
 	ask.Never = []analyze.Command{{Why: "edit, start or bootstrap any node by the positions in this report"}}

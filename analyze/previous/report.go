@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/text/plain"
 )
 
@@ -57,7 +58,7 @@ type Cluster struct {
 // An Answer is the advice of the report.
 type Answer struct {
 	Kind     analyze.AnswerKind `json:"kind"`
-	Headline string             `json:"headline"`
+	Headline prose.Text         `json:"headline"`
 	Loses    Losses             `json:"loses"`
 }
 
@@ -73,10 +74,10 @@ type Losses struct {
 
 // A Plan is one recovery plan of the report.
 type Plan struct {
-	ID    string `json:"id"`
-	Title string `json:"title"`
-	Base  string `json:"base"`
-	Loses []Loss `json:"loses"`
+	ID    string     `json:"id"`
+	Title prose.Text `json:"title"`
+	Base  string     `json:"base"`
+	Loses []Loss     `json:"loses"`
 
 	Fates []analyze.NodeFate `json:"fates"`
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // An Op is what an Action does.
@@ -81,14 +82,14 @@ type Action struct {
 	Failure string     // Run: what a failure prints after "STOP: ". With guards or results it defaults to "analyze again"
 	Else    string     // Query: the statement to run if the server refuses Text
 	When    string     // Query: a script runs Text only where this statement returns a row
-	Edits   string     // Run: how the line changes the file To, as the heading of its command
-	Does    string     // Run: the heading of a command that changes no file
-	Title   string     // Run: how the title of a plan names it, where no file name does
+	Edits   prose.Text // Run: how the line changes the file To, as the heading of its command
+	Does    prose.Text // Run: the heading of a command that changes no file
+	Title   prose.Text // Run: how the title of a plan names it, where no file name does
 	Decides bool       // Run: what it prints decides how to go on, as with Check
 	Expect  Said       // Check, Join: what the server has to say, where a program can tell
 	Force   bool       // Stop, Disable: kill a server that ignores it
 	Unlock  bool       // Bootstrap, Start: undo Disable first
-	Why     string     // for the person who types it
+	Why     prose.Text // for the person who types it
 	// Within is when or how the action is forbidden, for one that must not be done:
 	// "before n2 is up". At other times it is right.
 	Within string
@@ -206,9 +207,9 @@ type Replacement struct {
 	SourcePath string   // the directory on that host
 	Without    []string // the files that are not taken from there
 
-	Keys []string // the files that a directory takes from its original, because no copy holds them
-	Does string   // the heading of the installation, "" for the usual one
-	Why  string   // about the copy. The Why of the action is about the original
+	Keys []string   // the files that a directory takes from its original, because no copy holds them
+	Does prose.Text // the heading of the installation, "" for the usual one
+	Why  prose.Text // about the copy. The Why of the action is about the original
 
 	KeepIn string // the directory that gets the original of a file, "" for its own
 }

@@ -278,7 +278,6 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 		return e.Log == nil || e.State != nil || isListed
 	}
 	if len(list) < len(c.Nodes) || slices.ContainsFunc(list, hasFiles) {
-		p.Title = strings.TrimSpace(logs.Failure() + " " + p.Title)
 		*p = p.Stating(logs.Failure())
 		p.Commands = slices.Concat(logs.Remedies(), p.Commands)
 		return
@@ -288,8 +287,9 @@ func DiagnoseLogs(c *analyze.Cluster, id string, list []*analyze.Excerpt) {
 	host.Standalone = c.ShowsNoCluster
 	logs.LimitToText(host)
 
-	p.Title, p.Commands = logs.Headline(), logs.Remedies()
-	*p = p.Stating(p.Title)
+	p.Retitle("")
+	*p = p.Stating(logs.Headline())
+	p.Commands = logs.Remedies()
 	if request := logs.LogRequest(host); len(request) > 0 {
 		p.Commands = slices.Concat(p.Commands, askIfServing(host, logs.Place(host)), request)
 	}

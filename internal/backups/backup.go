@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
@@ -94,9 +95,9 @@ type Verdict struct {
 
 	Position analyze.Position // of its node, in any family
 	Reach    string           // the same in words, for the other families
-	Reason   string           // why it is not good
-	Damage   string           // see Backup.Damage
-	Fault    string           // names the files, where Reason only has the consequence; "" otherwise
+	Reason   prose.Text       // why it is not good
+	Damage   prose.Text       // see Backup.Damage
+	Fault    prose.Text       // names the files, where Reason only has the consequence; "" otherwise
 }
 
 // Damage returns a clause about the damaged pages that verification has found in the backup or in its bases, "" if it has found none.

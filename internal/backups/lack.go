@@ -8,13 +8,14 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 // A Lack is data that an intact backup should have, and does not. It is the part of the verdict that needs the other runs of the job.
 type Lack struct {
-	Text    string  // a clause that starts with the name of the backup
-	Earlier *Backup // has the data; nil if none is known to
+	Text    prose.Text // a clause that starts with the name of the backup
+	Earlier *Backup    // has the data; nil if none is known to
 
 	advice    string
 	databases []string

@@ -17,9 +17,9 @@ import (
 // UnusedLogs are the archived logs of a run that continues no newest point.
 type UnusedLogs struct {
 	Directory string
-	Text      string // a clause that names them
-	Exceed    *Point // they have GTIDs after this point; nil if nothing shows that
-	IsWarning bool   // among the changes of its series
+	Text      prose.Text // a clause that names them
+	Exceed    *Point     // they have GTIDs after this point; nil if nothing shows that
+	IsWarning bool       // among the changes of its series
 
 	last *logs.Log
 }

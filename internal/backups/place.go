@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
@@ -32,7 +33,7 @@ type placement struct {
 
 // A doubt is a reason why logs with the offset of a backup may be another server's. The zero value is none.
 type doubt struct {
-	clause        string
+	clause        prose.Text
 	dependsOnZone bool // it would not arise in every zone that the backup may have
 }
 

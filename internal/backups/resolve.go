@@ -34,7 +34,7 @@ type Resolution struct {
 
 // A Refusal says why the files do not decide, and what the user can choose from.
 type Refusal struct {
-	Reason  string
+	Reason  prose.Text
 	Options []Option
 }
 

@@ -14,10 +14,10 @@ import (
 
 // A Gap is a place at which the logs cannot be followed.
 type Gap struct {
-	Log         string // the name of the missing or damaged log
-	Text        string // a clause
-	IsEncrypted bool   // nothing is damaged
-	IsLimit     bool   // of this program, so the log may be intact
+	Log         string     // the name of the missing or damaged log
+	Text        prose.Text // a clause
+	IsEncrypted bool       // nothing is damaged
+	IsLimit     bool       // of this program, so the log may be intact
 	// IsUnsupported says that the limit is in the content, so another copy of the log does not help.
 	IsUnsupported bool
 	Begins        time.Time

@@ -78,6 +78,7 @@ func Read(r io.Reader) (*File, error) {
 	}
 	f.Early, f.Schema = f.Schema == schemas[0], Schema
 	f.dropClutter()
+	f.markRemoteCommands()
 	return &f, f.validate()
 }
 

@@ -7,13 +7,13 @@ import (
 )
 
 // Paragraph joins the sentences that are not empty.
-func Paragraph(sentences ...string) string {
+func Paragraph(sentences ...Text) Text {
 	isEmpty := func(s string) bool { return s == "" }
 	return strings.Join(slices.DeleteFunc(slices.Clone(sentences), isEmpty), " ")
 }
 
 // Ended gives a text its full stop. It may begin with the name of a node, so its case stays.
-func Ended(text string) string {
+func Ended(text Text) Text {
 	if text == "" || strings.HasSuffix(text, "?") {
 		return text
 	}
@@ -29,4 +29,16 @@ func Shortened(list []string) []string {
 		return list
 	}
 	return append(slices.Clone(list[:MostNamed-1]), fmt.Sprintf("%d more", len(list)-MostNamed+1))
+}
+
+// Text marks a field or a result that has our own words. They are only output, so that anybody can reword them: the
+// architecture test finds by this type the code that searches or recognizes them. It is an alias, and needs no conversions.
+type Text = string
+
+// Then joins two texts with a full stop. Either may be empty, and the last one keeps its end.
+func Then(first, second Text) Text {
+	if first == "" || second == "" {
+		return first + second
+	}
+	return Ended(first) + " " + second
 }

@@ -118,7 +118,7 @@ func Size[N Integer](n N) string { return humanize.IBytes(uint64(n)) }
 
 // Clause returns a sentence as the part of another one, with a small letter at its
 // beginning.
-func Clause(text string) string {
+func Clause(text Text) Text {
 	r, n := utf8.DecodeRuneInString(text)
 	if n == 0 {
 		return text
@@ -129,7 +129,7 @@ func Clause(text string) string {
 // Sentence returns text with a capital letter at its beginning, unless it
 // begins with the name of a file or an option: these have a dot, an underscore
 // or a digit in them.
-func Sentence(text string) string {
+func Sentence(text Text) Text {
 	first, _, _ := strings.Cut(text, " ")
 	r, n := utf8.DecodeRuneInString(text)
 	if n == 0 || strings.ContainsAny(strings.TrimRight(first, ".:,"), "._0123456789") {
@@ -139,7 +139,7 @@ func Sentence(text string) string {
 }
 
 // FirstSentence returns a text up to the first full stop that is outside quotes.
-func FirstSentence(text string) string {
+func FirstSentence(text Text) Text {
 	isQuoted := false
 	for i, r := range text {
 		isQuoted = isQuoted != (r == '"')

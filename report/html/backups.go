@@ -37,7 +37,7 @@ type axisLabel struct {
 type axisMark struct {
 	X, Y, Width float64
 	Class       string
-	Title       string
+	Title       prose.Text
 }
 
 // newTimeAxis returns nil if nothing has a time.

@@ -2,7 +2,6 @@ package script
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/answer"
@@ -57,5 +56,5 @@ func (r *Recovery) incidentWith(loss string) string {
 	if x == nil || loss == "" {
 		return ""
 	}
-	return r.text(strings.Replace(x.Summary, x.Loss, prose.Ended(prose.Sentence(loss)), 1))
+	return r.text(prose.Paragraph(x.BeforeLoss, prose.Ended(prose.Sentence(loss))))
 }

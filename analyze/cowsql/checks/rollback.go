@@ -88,7 +88,7 @@ func RollbackCondition(g *state.Group, w *state.Member) string {
 type outvote struct {
 	Old   []*state.Member // voters that lack them
 	First uint64          // the first entry that all of them lack
-	Why   string          // what proves that it was committed, or may have been
+	Why   prose.Text      // what proves that it was committed, or may have been
 }
 
 // outvoted returns the voters that would elect a leader without what w has, nil if

@@ -59,7 +59,7 @@ type Hole struct {
 type Artificial struct {
 	Index, Term uint64
 	File        string
-	Why         string
+	Why         prose.Text
 	Last        bool // nothing follows it
 	Sure        bool
 }

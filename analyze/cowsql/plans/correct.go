@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
@@ -26,7 +27,7 @@ type correction struct {
 	Text  string     // the whole file, or a line of it
 	Value string     // what comes at At, if Text is a line
 	At    parse.Span // the old value in that line
-	Why   string
+	Why   prose.Text
 	For   string // the file that the application refuses, which differs from File if the two disagree
 
 	Lost bool          // no log has it, and another member has the same file

@@ -113,7 +113,11 @@ func withDump(g *state.Group, others []plan.Draft, w *state.Member) []plan.Draft
 		return others
 	}
 	for i := range others {
-		others[i].Title.Suffix += prose.Either(w.IsMalformed(), keepsMalformedClause, ", without the writes that only db.bin has")
+		if w.IsMalformed() {
+			others[i].Title.Contrast(keepsMalformedClause)
+		} else {
+			others[i].Title.Suffix += ", without the writes that only db.bin has"
+		}
 	}
 	p, err := draftFromDump(g, w, d.Member)
 	switch {
@@ -149,8 +153,8 @@ func offerChoice(options ...*plan.Draft) {
 	for _, d := range options {
 		d.Kind = analyze.Choose
 		if d.Title.Condition != "" {
-			d.Warnings = append(d.Warnings, d.Title.Lead+".")
-			d.Title.Lead = ""
+			d.Warnings = append(d.Warnings, d.Title.Opening()+".")
+			d.Title.SetOpening("")
 			d.Title.Condition = ""
 		}
 	}

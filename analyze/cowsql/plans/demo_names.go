@@ -60,7 +60,7 @@ func warnOfNames(g *state.Group, d *plan.Draft) {
 	}
 	const advice = "The directories are named after addresses that their info.yaml does not have, and no node starts at such an address. " +
 		"To move the members there, analyze again with --cluster-yaml FILE"
-	if d.Kind != analyze.Begin || d.Title.Lead != "" {
+	if d.Kind != analyze.Begin || d.Title.Opening() != "" {
 		d.Title.Suffix += ". " + advice
 		return
 	}

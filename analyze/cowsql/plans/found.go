@@ -160,7 +160,7 @@ func arrange(g *state.Group, found, others []plan.Draft) []plan.Draft {
 	})
 	if rival >= 0 {
 		// The missing file would make both options needless.
-		drafts[0].Title.Suffix += prose.If(drafts[1+rival].Title.MissingFile != "", ". %s", drafts[1+rival].Title.Lead)
+		drafts[0].Title.Suffix += prose.If(drafts[1+rival].Title.NamesMissingFile(), ". %s", drafts[1+rival].Title.Opening())
 		offerChoice(&drafts[0], &drafts[1+rival])
 	}
 	return drafts

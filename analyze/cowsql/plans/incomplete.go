@@ -39,11 +39,11 @@ func askForFreshCopy(w *state.Member, losses []analyze.Loss) plan.Draft {
 	missing := ""
 	if lost := w.Log.Lost; lost != "" {
 		missing = "Part of the database's history is missing, and this copy is unusable without it"
-		title = missing + ". " + lookOrCopyAgain(lost)
+		title = lookOrCopyAgain(lost)
 	}
 	h := w.Host()
 	p := plan.Ask("copy-again", title, "the copy is missing its data files", do.Stop{Why: whyStop}.On(h))
-	p.Title.MissingFile = missing
+	p.Title.TellMissing(missing)
 	p.Kind, p.Losses = analyze.Restore, losses
 	p.Never = recovery.Commands([]recovery.Action{do.Start{Why: "with this copy it would serve an empty database"}.On(h)})
 	return p
@@ -57,9 +57,9 @@ func askForFirstSegment(g *state.Group) (plan.Draft, bool) {
 		return plan.Draft{}, false
 	}
 	const missing = "The beginning of the database's history is missing, and the rest is unusable without it"
-	title := fmt.Sprintf(missing+". Look for the file %s or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
+	title := fmt.Sprintf("Look for the file %s or a snapshot in the original data directory. "+copyAgain, cowsql.ClosedName(1, w.Log.First-1))
 	p := plan.Ask("copy-again", title, "the start of the log is missing from the copy", do.Stop{Why: whyStop}.On(w.Host()))
-	p.Title.MissingFile = missing
+	p.Title.TellMissing(missing)
 	p.Kind = analyze.Restore
 	return p, true
 }
@@ -112,9 +112,7 @@ func draftOwnIdentities(g *state.Group, p *draft, fixes []fix) (plan.Draft, bool
 	p.ID, p.Kind = "own-identities", analyze.Edit
 	p.Strategy = "own-identities"
 	state := "All nodes have the same " + name
-	p.Title = plan.Title{
-		Lead: state, State: []string{state}, Before: []string{"restore each host's own ID and address"}, After: []string{startAll(len(fixes))},
-	}
+	p.Title = plan.Title{Before: []string{"restore each host's own ID and address"}, After: []string{startAll(len(fixes))}}.Told(state)
 	p.Actions, p.Guards, p.Steps, p.Promise = slices.Concat(stop, write, start), func(h *recovery.Host) []recovery.Guard { return unchanged(m.Member, h) }, nil, nil
 	p.Manual = true                                                            // the directories are equal: no script knows on which host it runs
 	if slices.ContainsFunc(fixes, func(f fix) bool { return f.From != nil }) { // no step here rebuilds a node

@@ -28,8 +28,8 @@ func withMissingSegment(g *state.Group, p plan.Draft) plan.Draft {
 	}
 	if file != "" {
 		p.Sought = true
-		p.Title.MissingFile = "Part of the database's history is missing from the copy of " + plan.NodeLabel(w.Name())
-		p.Title.Lead = p.Title.MissingFile + ". " + lookOrCopyAgain(file)
+		p.Title.SetOpening(lookOrCopyAgain(file))
+		p.Title.TellMissing("Part of the database's history is missing from the copy of " + plan.NodeLabel(w.Name()))
 		p.Title.Condition = "If the file is permanently lost"
 	}
 	return p

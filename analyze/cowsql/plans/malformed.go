@@ -1,8 +1,6 @@
 package plans
 
 import (
-	"strings"
-
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
@@ -18,7 +16,7 @@ func withIntactDump(g *state.Group, others []plan.Draft, w *state.Member) []plan
 	}
 
 	for i := range others {
-		others[i].Title.Suffix += prose.If(keepsMalformedLog(w, &others[i]), keepsMalformedClause)
+		others[i].Title.Contrast(prose.If(keepsMalformedLog(w, &others[i]), keepsMalformedClause))
 	}
 	return others
 }
@@ -26,8 +24,8 @@ func withIntactDump(g *state.Group, others []plan.Draft, w *state.Member) []plan
 // warnOfMalformedStart rewords the first draft if no other database can replace the malformed one.
 func warnOfMalformedStart(first *plan.Draft) {
 	if first.Kind == analyze.Begin {
-		first.Title.Suffix = strings.Replace(first.Title.Suffix, keepsMalformedClause, "", 1)
-		first.Title.Lead = "A start does not repair that. Restore a backup, or an earlier state of the log"
+		first.Title.DropContrasts()
+		first.Title.SetOpening("A start does not repair that. Restore a backup, or an earlier state of the log")
 		first.Title.Condition = "To use the database anyway"
 	}
 }

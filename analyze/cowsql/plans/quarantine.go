@@ -28,22 +28,22 @@ func droppedSentence(m *state.Member) string {
 
 // tellDropped adds sentences on a dropped segment to a title. A repair with a loss follows "If there is no backup", so they come after it.
 func tellDropped(d *plan.Draft, state, advice string) {
-	sentences := state + advice
-	d.Title.State = append(d.Title.State, state)
 	if d.Kind == analyze.Begin || len(d.KnownLosses()) == 0 {
-		d.Title.Lead = sentences
+		d.Title.SetOpening(advice)
+		d.Title.Tell(state)
 	} else {
-		d.Title.Suffix += prose.If(sentences != "", ". %s", sentences)
+		d.Title.Remark(state)
+		d.Title.Suffix += prose.If(advice != "", ". %s", advice)
 	}
 }
 
-// storageAdvice continues a sentence about lost writes with the command that finds instances again.
+// storageAdvice follows a sentence about lost writes with the command that finds instances again.
 func storageAdvice(m *state.Member) string {
 	if !m.IsIncusOrLXD() {
 		return ""
 	}
 	admin := prose.Either(m.Layout.Product == hostlayout.Incus, "incus admin", "lxd")
-	return `. Once the daemon runs, "` + admin + ` recover" can import missing instances and volumes from their storage pools`
+	return `Once the daemon runs, "` + admin + ` recover" can import missing instances and volumes from their storage pools`
 }
 
 // earlierLosses returns the entries of the quarantined segments that the log of a sole voter lacks.

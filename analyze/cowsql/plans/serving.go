@@ -77,8 +77,8 @@ func draftRejoin(g *state.Group, base *state.Member) (plan.Draft, bool) {
 		}
 	}
 	up := prose.Join(state.Names(g.Serving))
-	p.Title.Lead = servingLead(g)
-	p.Title.State = []string{p.Title.Lead}
+	p.Title.SetOpening("")
+	p.Title.Tell(servingLead(g))
 	p.Never = append([]analyze.Command{plan.NeverStop(state.NodesOf(g.Serving), quorumRecovery)}, traps(g, p, nil)...)
 	p.Never = append(p.Never, forbidLeftOut(g)...)
 	switch leftOut := g.Called(lists.Where(g.Absent, g.IsLeftOut)); {
@@ -102,7 +102,7 @@ func draftRejoin(g *state.Group, base *state.Member) (plan.Draft, bool) {
 		p.Never = nil
 		p.Losses = append(p.Losses, earlierLosses(g, base)...)
 		state := "The server is up. " + droppedSentence(base)
-		p.Title = plan.Title{Lead: state + storageAdvice(base), State: []string{state}}
+		p.Title = plan.Title{Lead: storageAdvice(base)}.Told(state)
 	default:
 		p.SetIdleTitle(state.NodesOf(g.Serving), g.Called(g.Absent))
 		if p.Kind == analyze.Fine && len(g.Members) == 1 && g.Members[0].StandsAlone() {

@@ -59,7 +59,7 @@ func Drafts(g *state.Group) []plan.Draft {
 			add(draftRepairInPlace(g, w))
 			if back, idle, ok := draftRollback(g, w); ok && len(out) == 1 {
 				out = chooseBack(w, out[0], back, idle)
-			} else if len(out) == 1 && out[0].Title.Lead == "" && len(droppedLosses(w)) > 0 && w.Best.Dump == nil {
+			} else if len(out) == 1 && out[0].Title.Opening() == "" && len(droppedLosses(w)) > 0 && w.Best.Dump == nil {
 				tellDropped(&out[0], droppedSentence(w), storageAdvice(w))
 			}
 		}

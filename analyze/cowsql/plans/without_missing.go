@@ -14,7 +14,7 @@ import (
 
 // offerStartWithoutMissing keeps a plain start open although members were not provided. A plan that changes files has to wait for them.
 func offerStartWithoutMissing(g *state.Group, p *draft) {
-	if !g.Verdict.Provisional || p.ID != "start" || p.Title.Lead != "" {
+	if !g.Verdict.Provisional || p.ID != "start" || p.Title.Opening() != "" {
 		return
 	}
 

@@ -73,7 +73,8 @@ func wordFixes(g *state.Group, p *draft, fixes []fix) {
 			p.Placement = placement(g, p, names)
 		}
 		if slices.ContainsFunc(g.Members, startsOnlyIfCowsql) {
-			p.Title.Lead, p.Title.Condition = "If your application uses dqlite (ldd or its go.mod tells), analyze again with --server dqlite", "If it uses cowsql"
+			p.Title.SetOpening("If your application uses dqlite (ldd or its go.mod tells), analyze again with --server dqlite")
+			p.Title.Condition = "If it uses cowsql"
 			p.Title.Tell("The files have a fault that stops dqlite, but not cowsql")
 		}
 		return

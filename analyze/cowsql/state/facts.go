@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
@@ -83,11 +84,11 @@ type DatabaseFacts struct {
 
 // EntryFacts is an entry that a recovery wrote.
 type EntryFacts struct {
-	Index uint64 `json:"index"`
-	Term  uint64 `json:"term"`
-	File  string `json:"file"`
-	Sure  bool   `json:"sure"`
-	Why   string `json:"why"`
+	Index uint64     `json:"index"`
+	Term  uint64     `json:"term"`
+	File  string     `json:"file"`
+	Sure  bool       `json:"sure"`
+	Why   prose.Text `json:"why"`
 }
 
 func NewFacts() *Facts {

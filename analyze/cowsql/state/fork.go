@@ -31,7 +31,7 @@ type Fork struct {
 	A, B   *Member
 	Diff   Span
 	Loser  *Member // the one whose entries do not count, nil if undecided
-	Reason string
+	Reason prose.Text
 
 	IsSpliced bool // one side has taken entries of the other after the fork
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/audit"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
@@ -20,7 +21,7 @@ type Model struct {
 	ID       uint64 // own id, 0 if unknown
 	Layout   *layout
 	Default  ondisk.Implementation // the one that the forecast is for
-	Why      string                // why that one
+	Why      prose.Text            // why that one
 	Assumed  bool                  // nothing points to Default
 	Load     *ondisk.Load          // under Default
 	Others   []*ondisk.Load        // under the other implementations

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
@@ -43,7 +44,7 @@ type SnapshotView struct {
 	Term, Index uint64
 	File        string // data file, relative to the host root
 	Sound       bool
-	Why         string // why it is not sound
+	Why         prose.Text // why it is not sound
 	Data        *cowsql.Snapshot
 }
 

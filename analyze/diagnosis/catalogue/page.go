@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/lastwrite/lastwrite/docs"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Page explains some messages of a server.
@@ -15,7 +16,7 @@ type Page struct {
 	// ID is stable, and unique within a family. Reports use it as the ID of a cause.
 	ID          string
 	Family      string // "galera", "cowsql", "manticore" or "wesql"; "" for an operating system error of an unknown program
-	Title       string
+	Title       prose.Text
 	Meaning     string // Markdown, one or more paragraphs
 	Data        string // whether data is in danger
 	Next        string // what to do

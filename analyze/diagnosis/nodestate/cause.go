@@ -10,20 +10,21 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/catalogue"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Cause is why a start failed or does not complete.
 type Cause struct {
-	ID       string `json:"id" redact:"keep"`
-	Clause   string `json:"clause"`          // follows "because"; "" if only Title is known
-	Title    string `json:"title,omitempty"` // of the page about an error that has no single cause
-	Fix      string `json:"fix"`             // "" if the recovery of the cluster removes the cause
-	Probable bool   `json:"probable,omitempty"`
-	Node     string `json:"node"` // whose log or host shows it
-	File     string `json:"file,omitempty"`
-	Offset   int64  `json:"offset,omitempty"`
-	Quote    string `json:"quote,omitempty"`
-	Finding  string `json:"finding,omitempty" redact:"keep"` // the ID of a finding that explains the failure better
+	ID       string     `json:"id" redact:"keep"`
+	Clause   string     `json:"clause"`          // follows "because"; "" if only Title is known
+	Title    prose.Text `json:"title,omitempty"` // of the page about an error that has no single cause
+	Fix      string     `json:"fix"`             // "" if the recovery of the cluster removes the cause
+	Probable bool       `json:"probable,omitempty"`
+	Node     string     `json:"node"` // whose log or host shows it
+	File     string     `json:"file,omitempty"`
+	Offset   int64      `json:"offset,omitempty"`
+	Quote    string     `json:"quote,omitempty"`
+	Finding  string     `json:"finding,omitempty" redact:"keep"` // the ID of a finding that explains the failure better
 	// Endpoint is the IP:PORT that Node cannot connect to.
 	Endpoint string `json:"endpoint,omitempty"`
 	// Test is a read-only command that shows on Node the fact that Clause states.

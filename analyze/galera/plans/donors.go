@@ -70,7 +70,7 @@ func (c *donorChecks) announceRepairs(d *plan.Draft) {
 
 	// If an intact member serves already, the repair needs none of the other steps.
 	if len(c.reloaded) == 0 && c.base.IsPrimary() && d.Title.Condition == "" {
-		d.Title.Lead += ". Shut down the damaged " + prose.Join(damaged) + ", and collect again"
+		d.Title.Lead = prose.Then(d.Title.Lead, "Shut down the damaged "+prose.Join(damaged)+", and collect again")
 		d.Title.Condition = "If you reload the tables instead"
 		return
 	}

@@ -20,7 +20,7 @@ type nodeAction struct {
 	State   galera.SavedState // grastate.dat of its repaired copy
 	Limits  seqnoLimits       // of the position that its server recovers
 	Join    state.Join        // how it joins the base
-	Reason  string            // why it needs an SST: a finding, for Step.Because
+	Reason  prose.Text        // why it needs an SST: a finding, for Step.Because
 	Lagging bool              // it is only too far behind: its donor would notice, and send everything
 	Idle    bool              // no server starts with it: the host has another directory, or is lost
 	// Unproven says that the base is not shown to have all its writes, so no transfer may overwrite its files.

@@ -43,13 +43,13 @@ func draftSalvage(g *state.Group, m *state.Model) (plan.Draft, bool) {
 	missing := ""
 	if absent := m.Engine.Absent; len(absent) > 0 {
 		missing = fmt.Sprintf("The data directory of %s is missing %s", m.Name(), ondisk.FileList(absent))
-		title = fmt.Sprintf("%s. First look for %s or a backup. If you find neither, dump the readable data of %s and load it into a new cluster",
-			missing, prose.Verb(len(absent), "that file", "those files"), m.Name())
+		title = fmt.Sprintf("First look for %s or a backup. If you find neither, dump the readable data of %s and load it into a new cluster",
+			prose.Verb(len(absent), "that file", "those files"), m.Name())
 	}
 
 	p := plan.Ask("salvage-"+m.Name(), title, "only the dump will show how much is readable", SalvageActions(m)...)
 	p.Strategy = "salvage"
-	p.Title.MissingFile = missing
+	p.Title.TellMissing(missing)
 	p.Base, p.Kind, p.Sought, p.Problems = m.Name(), analyze.Repair, true, g.Problems
 	p.Nodes = lists.Map(g.All, func(o *state.Model) plan.Node { return plan.Node{Name: o.Name(), Fate: analyze.FateUnused} })
 	p.Warnings = append(p.Warnings,

@@ -38,8 +38,7 @@ func draftRestoreView(g *state.Group) (plan.Draft, bool) {
 		Sequel: prose.If(len(joiners) > 0, ". Afterwards, start %s", prose.Join(lists.Map(joiners, nodeAction.Name))),
 	}
 	if len(d.Never) > 0 { // they say it too
-		d.Title.Sequel += ". " + needsNoBootstrap
-		d.Title.Repeated = needsNoBootstrap
+		d.Title.Repeat(needsNoBootstrap)
 	} else {
 		d.Title.Suffix = ". " + needsNoBootstrap
 	}

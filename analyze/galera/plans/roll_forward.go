@@ -132,10 +132,9 @@ func title(r *state.RollForward, actions []nodeAction) plan.Title {
 	state := fmt.Sprintf("%s %s ahead, but damaged%s", prose.Join(state.Names(r.Damaged)), prose.Verb(len(r.Damaged), "is", "are"),
 		prose.If(finding != "", " (%s)", finding))
 	return plan.Title{
-		Lead: state, State: []string{state},
 		Before: []string{start, fmt.Sprintf("replay %s from the files of %s", prose.Count(r.Data(), "transaction"), r.Source.Name())},
 		After:  []string{"start the other " + prose.Verb(others, "node", "nodes")},
-	}
+	}.Told(state)
 }
 
 // replayTraps are the starts of the other nodes, and writes that may conflict with the replay.

@@ -349,7 +349,7 @@ func survivorTitle(g *state.Group, down, waiting []string, force bool) plan.Titl
 	case analyze.StateNoQuorum:
 		situation += " without quorum"
 	}
-	t := plan.Title{Lead: situation, State: []string{situation}, After: []string{prose.If(len(down) > 0, "start %s", prose.Join(down))}}
+	t := plan.Title{After: []string{prose.If(len(down) > 0, "start %s", prose.Join(down))}}.Told(situation)
 	switch missing := g.Verdict.Missing; {
 	case force:
 		t.Before = []string{"make " + w.Name() + " Primary with pc.bootstrap"}

@@ -33,8 +33,7 @@ func bootstrapTitle(g *state.Group, base *state.Model, actions []nodeAction, edi
 		host := strings.TrimSuffix(base.Name(), "/"+dir)
 		t.Before, t.After = []string{fmt.Sprintf("rename %s to %s on %s", dir, path.Base(base.Host().Data), host)}, []string{"bootstrap " + host}
 	case index != "":
-		t.MissingFile = "The last binary log is missing on " + prose.Join(nodes)
-		t.Lead = t.MissingFile
+		t.TellMissing("The last binary log is missing on " + prose.Join(nodes))
 		t.Before = []string{fmt.Sprintf("rename the list of binary logs (%s) on %s", index, prose.Join(nodes))}
 	}
 

@@ -17,11 +17,11 @@ const (
 
 // A Join is a forecast of one node joining another.
 type Join struct {
-	How    string // ist or sst
-	Events uint64 // to be sent by IST
-	Bytes  uint64 // of them, as they are in the donor's cache
-	Why    string // of an SST
-	Ahead  uint64 // seqnos that the joiner has and the donor has not
+	How    string     // ist or sst
+	Events uint64     // to be sent by IST
+	Bytes  uint64     // of them, as they are in the donor's cache
+	Why    prose.Text // of an SST
+	Ahead  uint64     // seqnos that the joiner has and the donor has not
 }
 
 // JoinAsIs forecasts m joining donor with the directories as they are and

@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/provider"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
 )
 
@@ -16,7 +17,7 @@ type Model struct {
 	*ondisk.Directory
 
 	Condition Condition
-	Why       string      // one sentence on the condition
+	Why       prose.Text  // one sentence on the condition
 	UUID      galera.UUID // of the history that the data belongs to, zero if none
 	Lost      []string    // tablespaces that are gone or empty here, and that another node has
 	Span      bounds

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/catalog"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // An Effect is a set of consequences that a fault has for ranking and planning.
@@ -55,7 +56,7 @@ type Problem struct {
 	NeedsServer bool             // only a server can do what Fix does, and repair starts none
 	Never       *recovery.Action // what must not be done on these nodes while the fault exists; Host is not set
 	Refusal     string           // the server's error message if the fault ends every start
-	Reason      string           // why a plan does not use the node's data: the finding ID and a clause
+	Reason      prose.Text       // why a plan does not use the node's data: the finding ID and a clause
 	Warning     string           // for the plan, if it keeps the node and has no Fix to apply
 	Files       []string         // with NeedsResync: the copy helps only if the donor has these
 

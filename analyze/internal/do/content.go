@@ -1,6 +1,9 @@
 package do
 
-import "github.com/lastwrite/lastwrite/analyze/recovery"
+import (
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
 
 // Write writes a file that has Lines and nothing else.
 type Write struct {
@@ -8,7 +11,7 @@ type Write struct {
 	Lines  []string
 	Guards []recovery.Guard
 	Leaves []recovery.Guard
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -22,8 +25,8 @@ func (o Write) On(h *recovery.Host) recovery.Action {
 type Append struct {
 	Path  string
 	Lines []string
-	Does  string
-	Why   string
+	Does  prose.Text
+	Why   prose.Text
 }
 
 // On implements Operation.
@@ -38,7 +41,7 @@ type Edit struct {
 	Only   string   // "key: pattern" of the only line with that key that stays
 	Also   string   // another file that has such lines
 	Guards []recovery.Guard
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -53,7 +56,7 @@ func (o Edit) On(h *recovery.Host) recovery.Action {
 type EditList struct {
 	Path  string
 	Lists []recovery.List
-	Why   string
+	Why   prose.Text
 }
 
 // On implements Operation.
@@ -65,7 +68,7 @@ func (o EditList) On(h *recovery.Host) recovery.Action {
 type Configure struct {
 	Path    string
 	Options []string // "name = value", or a name to comment out
-	Why     string
+	Why     prose.Text
 }
 
 // On implements Operation.
@@ -77,7 +80,7 @@ func (o Configure) On(h *recovery.Host) recovery.Action {
 type CutLine struct {
 	Path   string
 	Suffix string
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -90,7 +93,7 @@ type Cut struct {
 	Path   string
 	Size   int64
 	Guards []recovery.Guard
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.

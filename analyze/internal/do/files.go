@@ -1,6 +1,9 @@
 package do
 
-import "github.com/lastwrite/lastwrite/analyze/recovery"
+import (
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
 
 // SetAside renames a file or a directory, so that the server ignores it.
 type SetAside struct {
@@ -9,8 +12,8 @@ type SetAside struct {
 	List   string // a list of files: it stays if the last one in there exists
 	Guards []recovery.Guard
 	Leaves []recovery.Guard
-	Title  string
-	Why    string
+	Title  prose.Text
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -26,8 +29,8 @@ type Rename struct {
 	Path   string
 	To     string
 	Guards []recovery.Guard
-	Title  string
-	Why    string
+	Title  prose.Text
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -40,7 +43,7 @@ type Keep struct {
 	Path      string
 	As        string // for a file: the copy lies beside this path instead, and is named after it
 	Recursive bool   // it is a directory
-	Why       string
+	Why       prose.Text
 }
 
 // On implements Operation.
@@ -51,7 +54,7 @@ func (o Keep) On(h *recovery.Host) recovery.Action {
 // Remove deletes a file.
 type Remove struct {
 	Path string
-	Why  string
+	Why  prose.Text
 }
 
 // On implements Operation.
@@ -62,7 +65,7 @@ func (o Remove) On(h *recovery.Host) recovery.Action {
 // Empty creates a directory that the server may write to.
 type Empty struct {
 	Path string
-	Why  string
+	Why  prose.Text
 }
 
 // On implements Operation.
@@ -74,7 +77,7 @@ func (o Empty) On(h *recovery.Host) recovery.Action {
 type Renew struct {
 	Path      string
 	Otherwise string // the file to set aside if the directory is a mount point
-	Why       string
+	Why       prose.Text
 }
 
 // On implements Operation.
@@ -86,7 +89,7 @@ func (o Renew) On(h *recovery.Host) recovery.Action {
 type CarryOver struct {
 	Path  string
 	Names []string
-	Why   string
+	Why   prose.Text
 }
 
 // On implements Operation.
@@ -97,7 +100,7 @@ func (o CarryOver) On(h *recovery.Host) recovery.Action {
 // PutBack copies a file from what SetAside has made of its directory.
 type PutBack struct {
 	Path string
-	Why  string
+	Why  prose.Text
 }
 
 // On implements Operation.
@@ -110,8 +113,8 @@ type Own struct {
 	Path      string
 	Like      string
 	Recursive bool
-	Title     string
-	Why       string
+	Title     prose.Text
+	Why       prose.Text
 }
 
 // On implements Operation.
@@ -125,8 +128,8 @@ func (o Own) On(h *recovery.Host) recovery.Action {
 type Permit struct {
 	Path      string
 	Recursive bool
-	Title     string
-	Why       string
+	Title     prose.Text
+	Why       prose.Text
 }
 
 // On implements Operation.

@@ -1,13 +1,16 @@
 package do
 
-import "github.com/lastwrite/lastwrite/analyze/recovery"
+import (
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
 
 // Place installs a repaired file where the host has none.
 type Place struct {
 	Path   string
 	From   string // slash separated, below the directory that repair wrote
 	Guards []recovery.Guard
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -19,7 +22,7 @@ func (o Place) On(h *recovery.Host) recovery.Action {
 type PlaceTree struct {
 	Path string
 	From string // slash separated, below the directory that repair wrote
-	Why  string
+	Why  prose.Text
 }
 
 // On implements Operation.
@@ -32,7 +35,7 @@ type Clone struct {
 	Source     *recovery.Host
 	SourcePath string
 	Without    []string // the files that are not copied
-	Why        string
+	Why        prose.Text
 }
 
 // On implements Operation.

@@ -4,6 +4,7 @@ import (
 	"path"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // ReplaceFile puts a repaired file in the place of the host's own, which is renamed only once the copy is complete.
@@ -33,7 +34,7 @@ type Directory struct {
 	From  string   // slash separated, below the directory that repair wrote
 	Clone Clone    // in the place of From
 	Keys  []string // the names of the files that the copy takes from the original
-	Does  string
+	Does  prose.Text
 
 	AboutCopy, AboutOriginal string // for the person who runs the two steps
 }

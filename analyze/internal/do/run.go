@@ -4,6 +4,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Run runs commands that no other operation has, or states a task for a person. It is no Operation until With has stated its effect.
@@ -24,12 +25,12 @@ type Run struct {
 	IsTest     bool // with Decides: it changes nothing, and has to succeed
 	IsCompared bool // with Decides: its one line of output must be the same on all hosts
 
-	Edits string // the heading, if it changes a file
-	Does  string // the heading otherwise
-	Short string // the heading in an outline, if the other one has too many details
-	Title string
+	Edits prose.Text // the heading, if it changes a file
+	Does  prose.Text // the heading otherwise
+	Short string     // the heading in an outline, if the other one has too many details
+	Title prose.Text
 	Later bool
-	Why   string
+	Why   prose.Text
 }
 
 // With states what the commands do to their node. The audit and recover.sh rely on that, and do not read the commands.

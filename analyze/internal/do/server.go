@@ -4,6 +4,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Stop stops the server.
@@ -11,7 +12,7 @@ type Stop struct {
 	Force  bool // kill a server that ignores it
 	InTurn bool // its hosts do it one after another
 	Later  bool
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -22,7 +23,7 @@ func (o Stop) On(h *recovery.Host) recovery.Action {
 // Disable stops the server, and keeps it from starting by itself.
 type Disable struct {
 	Later bool
-	Why   string
+	Why   prose.Text
 }
 
 // On implements Operation.
@@ -42,7 +43,7 @@ func (Enable) On(h *recovery.Host) recovery.Action {
 type Bootstrap struct {
 	Options string // of this start alone, made with recovery.Line
 	Unlock  bool   // undo Disable first
-	Why     string
+	Why     prose.Text
 }
 
 // On implements Operation.
@@ -57,7 +58,7 @@ type Start struct {
 	Order   analyze.StartOrder // how it relates to the starts of the other nodes
 	Within  string             // when a forbidden start is wrong: "before n2 is up"
 	Later   bool
-	Why     string
+	Why     prose.Text
 }
 
 // On implements Operation.
@@ -70,7 +71,7 @@ func (o Start) On(h *recovery.Host) recovery.Action {
 
 // Restart restarts the server, without the options of an earlier start.
 type Restart struct {
-	Why string
+	Why prose.Text
 }
 
 // On implements Operation.
@@ -81,7 +82,7 @@ func (o Restart) On(h *recovery.Host) recovery.Action {
 // Settle changes from the service that bootstraps to the ordinary one.
 type Settle struct {
 	Later bool
-	Why   string
+	Why   prose.Text
 }
 
 // On implements Operation.
@@ -96,9 +97,9 @@ type Query struct {
 	When      string // a script runs it only where this statement returns a row
 	Promotes  bool   // it makes the server Primary or changes the members, which cannot be undone
 	OnlyReads bool
-	Does      string
+	Does      prose.Text
 	Later     bool
-	Why       string
+	Why       prose.Text
 }
 
 // On implements Operation.
@@ -114,7 +115,7 @@ type Check struct {
 	SQL    string        // made with recovery.SQL
 	Expect recovery.Said // the right answer, where a program can tell
 	Later  bool
-	Why    string
+	Why    prose.Text
 
 	NeedsNetwork bool // the node is cut off until the operator repairs that
 }
@@ -133,7 +134,7 @@ type Join struct {
 	SQL    string // made with recovery.SQL
 	Expect recovery.Said
 	Later  bool
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.
@@ -147,7 +148,7 @@ type RecoverPosition struct {
 	Path   string // of grastate.dat
 	Lines  []string
 	Guards []recovery.Guard
-	Why    string
+	Why    prose.Text
 }
 
 // On implements Operation.

@@ -72,7 +72,8 @@ func (d *Draft) build(a *account) analyze.Plan {
 		return p
 	}
 	p.Title, p.Does, p.Start = d.Title.compose(a.fixTitles(), replaced)
-	p.Parts = d.Title.parts(a.referrals)
+	p.Parts = d.Title.parts(a.fixTitles(), replaced)
+	p.Parts.Referrals = a.referrals
 	p.Never = slices.Concat(d.Never, recovery.Commands(a.forbidden), d.forbidEarlyStarts(replaced, a.forbidden))
 	fixes := slices.Concat(a.fixes, a.manualFixes)
 	p.NeedsServer = slices.ContainsFunc(fixes, func(fix check.Problem) bool { return fix.NeedsServer })

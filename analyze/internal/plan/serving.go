@@ -100,9 +100,10 @@ func (d *Draft) SetIdleTitle(up []*analyze.Node, absent []string) {
 		d.Never = []analyze.Command{{Why: "stop a server or force a new cluster, unless the steps for an error say so"}}
 	}
 
-	if advice := idleAdvice(gaps, up, len(errors) > 0); advice != "" {
+	if state, advice := idleAdvice(gaps, up, len(errors) > 0); advice != "" {
+		d.Title.Suffix = ""
+		d.Title.Remark(state)
 		d.Title.Suffix = ". " + advice
-		d.Title.State = append(d.Title.State, gapsOf(gaps, up), gaps.Fixable().In(health.Answers, health.HasQuorum).String())
 	}
 }
 
@@ -111,8 +112,8 @@ func gapsOf(gaps health.Gaps, up []*analyze.Node) string {
 	return gaps.OfMembers().About(lists.Map(up, func(n *analyze.Node) string { return n.Name })...)
 }
 
-// idleAdvice words the most urgent reason why a serving cluster is not called healthy. It is "" if a finding leads the headline with that.
-func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
+// idleAdvice words the most urgent reason why a serving cluster is not called healthy. Both are "" if a finding leads the headline with that.
+func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) (state, advice prose.Text) {
 	full, cutOff := gaps.Fixable().In(health.HasRoom), gaps.Fixable().In(health.Answers, health.HasQuorum)
 	absent, lost := gaps.In(health.IsPresent).Members(), analyze.DeclaredLost(up)
 	behind, closed := gaps.In(health.KeepsUp), gaps.In(health.TakesQueries)
@@ -120,39 +121,39 @@ func idleAdvice(gaps health.Gaps, up []*analyze.Node, hasErrors bool) string {
 
 	switch {
 	case len(full) > 0:
-		return "Free disk space on " + prose.Join(full.Members()) + ", then collect again"
+		return "", "Free disk space on " + prose.Join(full.Members()) + ", then collect again"
 	case len(cutOff) > 0:
-		return cutOff.String() + ". Check the network" + prose.If(len(cutOff.In(health.Answers)) > 0, ", and whether the server hangs")
+		return cutOff.String(), "Check the network" + prose.If(len(cutOff.In(health.Answers)) > 0, ", and whether the server hangs")
 	case len(gaps.In(health.Commits)) > 0:
-		return "Collect again once commits continue"
+		return "", "Collect again once commits continue"
 	case len(gaps.In(health.HasSameRows)) > 0:
-		return "Decide which side has the right data, and give the other side a full copy"
+		return "", "Decide which side has the right data, and give the other side a full copy"
 	case len(closed) > 0:
-		return "Set wsrep_reject_queries to NONE on " + prose.Join(closed.Members())
+		return "", "Set wsrep_reject_queries to NONE on " + prose.Join(closed.Members())
 	case len(gaps.In(health.IsInService)) > 0:
-		return "End the maintenance of " + prose.Join(gaps.In(health.IsInService).Members())
+		return "", "End the maintenance of " + prose.Join(gaps.In(health.IsInService).Members())
 	case len(gaps.In(health.HasWriter)) > 0:
-		return "Turn read_only off on the member that is to take the writes"
+		return "", "Turn read_only off on the member that is to take the writes"
 	case len(absent) > 0 && len(lost) > 0:
-		return "The recovery declared " + prose.Join(lost) + " lost: do not start a server on " + prose.Verb(len(lost), "its", "their") + " old data" +
+		return "", "The recovery declared " + prose.Join(lost) + " lost: do not start a server on " + prose.Verb(len(lost), "its", "their") + " old data" +
 			prose.If(len(absent) > len(lost), ". Any other member that is down needs a normal start")
 	case len(absent) > 0:
-		return "The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
+		return "", "The data of " + prose.Join(absent) + " was not analyzed. A member that is down needs a normal start"
 	case len(desynced) > 0 && !hasErrors:
-		return desynced.String() + ". Keep clients away from " + prose.Join(desynced.Members()) + ". If a backup is running there, let it finish. " +
+		return desynced.String(), "Keep clients away from " + prose.Join(desynced.Members()) + ". If a backup is running there, let it finish. " +
 			"Otherwise end the session that holds a lock, such as FLUSH TABLES WITH READ LOCK, or turn wsrep_desync off. Then collect again"
 	case len(behind) > 0 && !hasErrors:
-		return behind.String() + ". Collect again in a minute"
+		return behind.String(), "Collect again in a minute"
 	case len(gaps.Failed()) > 0:
-		return ""
+		return "", ""
 	case hasErrors:
-		return "Fix the errors below before the next restart"
+		return "", "Fix the errors below before the next restart"
 	case len(gaps.In(health.HasEarlierWrites)) > 0: // the loss statement has the reason
-		return "Check that the data has the last writes before the outage"
+		return "", "Check that the data has the last writes before the outage"
 	case len(gaps.OfMembers()) > 0:
-		return gapsOf(gaps, up) + ". If clients can write, there is nothing to recover"
+		return gapsOf(gaps, up), "If clients can write, there is nothing to recover"
 	}
-	return prose.Sentence(gaps.String()) + ": compare them with lastwrite diff"
+	return "", prose.Sentence(gaps.String()) + ": compare them with lastwrite diff"
 }
 
 func (d *Draft) isOneHistory() bool {

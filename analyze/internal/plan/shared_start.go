@@ -12,7 +12,7 @@ import (
 func ShareStart(first, second *analyze.Cluster, hosts map[string]string) {
 	a, b := &first.Plans[0], &second.Plans[0]
 	joined := *a
-	joined.Title = joinTitles(a, b)
+	joined.Title, joined.Parts = joinTitles(a, b)
 	joined.Commands = joinCommands(a.Commands, b.Commands, hosts)
 	joined.Placement = joinCommands(placement(a), placement(b), hosts)
 	joined.Warnings = slices.Concat(a.Warnings, b.Warnings)
@@ -28,7 +28,8 @@ func ShareStart(first, second *analyze.Cluster, hosts map[string]string) {
 			joined.Kind = kind
 		}
 	}
-	b.Title, b.Commands, b.Placement = "Follow the steps for "+first.Product+": they recover both databases with one start", nil, nil
+	b.Retitle("Follow the steps for " + first.Product + ": they recover both databases with one start")
+	b.Commands, b.Placement = nil, nil
 	b.Steps, b.Promise = joined.Steps, joined.Promise
 	*a = joined
 }
@@ -66,12 +67,17 @@ func joinCommands(a, b []analyze.Command, hosts map[string]string) []analyze.Com
 }
 
 // joinTitles names what is done to both databases before the start.
-func joinTitles(a, b *analyze.Plan) string {
+func joinTitles(a, b *analyze.Plan) (prose.Text, analyze.TitleParts) {
+	parts := a.Parts
 	switch {
 	case b.Start == "":
-		return a.Title
+		return a.Title, parts
 	case a.Start == "":
-		return b.Title
+		parts.IsDivided, parts.State, parts.First, parts.Do = b.Parts.IsDivided, b.Parts.State, b.Parts.First, b.Parts.Do
+		return b.Title, parts
 	}
-	return a.Does + " and " + prose.Clause(b.Does) + a.Start
+
+	rest := " and " + prose.Clause(b.Does) + a.Start
+	parts.Do = parts.Preparation + rest
+	return a.Does + rest, parts
 }

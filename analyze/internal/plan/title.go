@@ -14,43 +14,131 @@ import (
 // A Title has the parts of a headline that the strategy knows. Build adds the fixes and the
 // nodes that are emptied, reset or rebuilt, and joins the clauses as "a, b, then c".
 type Title struct {
-	Lead      string   // sentences before the instruction, without the last period
-	Condition string   // "If the segment is permanently lost"
-	Before    []string // clauses for what precedes the replacement of nodes; "" is ignored
-	After     []string // and for what follows it
-	Later     []string // for the preparation of Draft.Joiners, which precedes the last clause of After
-	Unchanged string   // follows a start that needs no preparation: " as they are"
-	Sequel    string   // further instructions, with their own punctuation
-	Suffix    string   // with its own punctuation
+	Lead      prose.Text   // instructions before the clauses, without the last period; Tell adds the other sentences
+	Condition prose.Text   // "If the segment is permanently lost"
+	Before    []prose.Text // clauses for what precedes the replacement of nodes; "" is ignored
+	After     []prose.Text // and for what follows it
+	Later     []prose.Text // for the preparation of Draft.Joiners, which precedes the last clause of After
+	Unchanged prose.Text   // follows a start that needs no preparation: " as they are"
+	Sequel    prose.Text   // further instructions, with their own punctuation
+	Suffix    prose.Text   // with its own punctuation
 
-	MissingFile string   // the sentence of Lead that says which file is missing, without its period
-	State       []string // the other sentences of Lead that give no instruction
-	First       []string // and those that are preconditions
-	Keeps       string   // see analyze.TitleParts
-	Repeated    string   // a sentence of Sequel that a forbidden command says too
-	IfLost      []string // see analyze.TitleParts
+	Keeps  prose.Text // see analyze.TitleParts
+	IfLost []string   // see analyze.TitleParts
+
+	opening []passage // precede Lead
+	closing []passage // precede Suffix
+}
+
+// A passage is a part of a title, with its purpose.
+type passage struct {
+	text    prose.Text
+	purpose purpose
+}
+
+type purpose int
+
+const (
+	instructs    purpose = iota
+	contrasts            // an instruction that tells a plan from a better one
+	states               // what is the matter
+	namesMissing         // the same, about a missing file
+	requires             // a precondition
+	repeats              // a forbidden command says it too
+)
+
+func (p passage) isInstruction() bool { return p.purpose == instructs || p.purpose == contrasts }
+
+// Told returns a title that begins with sentences on what is the matter.
+func (t Title) Told(state prose.Text) Title {
+	t.Tell(state)
+	return t
 }
 
 // Tell puts sentences on what is the matter in front of a title.
-func (t *Title) Tell(state string) {
-	t.Lead = state + prose.If(t.Lead != "", ". %s", t.Lead)
-	t.State = slices.Concat([]string{state}, t.State)
-}
+func (t *Title) Tell(state prose.Text) { t.open(state, states) }
+
+// TellMissing is Tell for the sentence that says which file is missing.
+func (t *Title) TellMissing(state prose.Text) { t.open(state, namesMissing) }
 
 // Require puts a precondition in front of a title.
-func (t *Title) Require(instruction string) {
-	t.Lead = instruction + prose.If(t.Lead != "", ". %s", t.Lead)
-	t.First = slices.Concat([]string{instruction}, t.First)
+func (t *Title) Require(instruction prose.Text) { t.open(instruction, requires) }
+
+// Instruct puts an instruction in front of a title.
+func (t *Title) Instruct(instruction prose.Text) { t.open(instruction, instructs) }
+
+func (t *Title) open(text prose.Text, p purpose) {
+	if text != "" {
+		t.opening = slices.Concat([]passage{{text, p}}, t.opening)
+	}
 }
 
-func (t Title) parts(referrals []analyze.Referral) analyze.TitleParts {
-	state := distinct(append(slices.Clone(t.State), t.MissingFile))
-	account := prose.If(t.MissingFile != "", "%s.", t.MissingFile)
-	return analyze.TitleParts{State: state, Account: account, First: t.First, Keeps: t.Keeps, Repeated: t.Repeated, IfLost: t.IfLost, Referrals: referrals}
+// Remark puts sentences on what is the matter at the end of a title.
+func (t *Title) Remark(state prose.Text) { t.close(state, states) }
+
+// Repeat ends a title with a sentence that a forbidden command says too.
+func (t *Title) Repeat(sentence prose.Text) { t.close(sentence, repeats) }
+
+// Contrast ends a title with a clause that tells its plan from a better one. The clause has its own punctuation.
+func (t *Title) Contrast(clause prose.Text) { t.close(clause, contrasts) }
+
+// DropContrasts reverses Contrast, for a plan that is the first after all.
+func (t *Title) DropContrasts() {
+	t.closing = lists.Where(t.closing, func(p passage) bool { return p.purpose != contrasts })
+}
+
+func (t *Title) close(text prose.Text, p purpose) {
+	if text != "" {
+		t.closing = slices.Concat(t.closing, []passage{{t.Suffix, instructs}, {text, p}})
+		t.Suffix = ""
+	}
+}
+
+// Opening returns all sentences before the clauses, without the last period.
+func (t Title) Opening() prose.Text {
+	text := t.Lead
+	for _, p := range slices.Backward(t.opening) {
+		text = prose.Then(p.text, text)
+	}
+	return text
+}
+
+// SetOpening replaces them with instructions.
+func (t *Title) SetOpening(lead prose.Text) { t.Lead, t.opening = lead, nil }
+
+// NamesMissingFile reports whether the title has a sentence from TellMissing.
+func (t Title) NamesMissingFile() bool { return len(t.texts(namesMissing)) > 0 }
+
+func (t Title) ending() (text prose.Text) {
+	for _, p := range t.closing {
+		text += prose.If(!p.isInstruction(), ". ") + p.text
+	}
+	return text + t.Suffix
+}
+
+func (t Title) texts(purposes ...purpose) (texts []prose.Text) {
+	for _, p := range slices.Concat(t.opening, t.closing) {
+		if slices.Contains(purposes, p.purpose) {
+			texts = append(texts, p.text)
+		}
+	}
+	return texts
+}
+
+// parts divides the title that compose returns.
+func (t Title) parts(fixes []string, replaced []replacement) analyze.TitleParts {
+	parts := analyze.TitleParts{
+		IsDivided: true, State: distinct(t.texts(states, namesMissing)), First: t.texts(requires),
+		Account: prose.Ended(cmp.Or(t.texts(namesMissing)...)), Keeps: t.Keeps, IfLost: t.IfLost,
+	}
+
+	t.opening, t.closing = lists.Where(t.opening, passage.isInstruction), lists.Where(t.closing, passage.isInstruction)
+	parts.Do, parts.Preparation, _ = t.compose(fixes, replaced)
+	return parts
 }
 
 // compose returns the title, and its two halves if something precedes the last clause.
-func (t Title) compose(fixes []string, replaced []replacement) (title, preparation, start string) {
+func (t Title) compose(fixes []string, replaced []replacement) (title, preparation, start prose.Text) {
 	changes, later := distinct(t.Before), distinct(t.Later)
 	for _, r := range replaced {
 		if r.isLater {
@@ -63,22 +151,23 @@ func (t Title) compose(fixes []string, replaced []replacement) (title, preparati
 	after = slices.Insert(after, max(0, len(after)-1), later...)
 
 	if len(changes) > 0 {
-		fixes, changes = append(fixes, prose.Sentence(changes[0])), changes[1:]
+		fixes, changes = append(slices.Clip(fixes), prose.Sentence(changes[0])), changes[1:]
 	}
 	clauses := distinct(slices.Concat([]string{strings.Join(fixes, ". ")}, changes, after))
 	if len(clauses) == 0 {
-		return t.Lead + t.Suffix, "", ""
+		return strings.TrimPrefix(t.Opening()+t.ending(), ". "), "", ""
 	}
+
 	last := len(clauses) - 1
 	text := prose.Sentence(strings.Join(clauses[:max(last, 1)], ", "))
 	if t.Condition != "" {
 		text = t.Condition + ", " + prose.Clause(text)
 	}
-	text = prose.If(t.Lead != "", "%s. ", t.Lead) + text
+	text = prose.Then(t.Opening(), text)
 	if last == 0 {
-		return text + t.Unchanged + t.Sequel + t.Suffix, "", ""
+		return text + t.Unchanged + t.Sequel + t.ending(), "", ""
 	}
-	start = ", then " + clauses[last] + t.Sequel + t.Suffix
+	start = ", then " + clauses[last] + t.Sequel + t.ending()
 	return text + start, text, start
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
@@ -24,7 +25,7 @@ func (v Version) AtLeast(w Version) bool { return slices.Compare(v[:], w[:]) >= 
 type server struct {
 	Version Version // the version, or the lowest that writes such files
 	Exact   bool
-	Why     string
+	Why     prose.Text
 }
 
 // Versions at which something changed that a start depends on.

@@ -54,7 +54,7 @@ func draftBootstrap(g *state.Group, bases begin, neighbours []*state.Group) (pla
 	addRepairsToTitle(&d, dirs)
 	serving := lists.Where(g.Members, func(m *state.Member) bool { return g.ComponentOf(m).HasQuorum })
 	if g.Verdict.Decided && len(serving) > 0 && g.RunningWith(bases[g]) == nil {
-		d.Title.Lead = fmt.Sprintf("The running cluster lacks data of %s, so move the clients away and stop it", d.Base)
+		d.Title.SetOpening(fmt.Sprintf("The running cluster lacks data of %s, so move the clients away and stop it", d.Base))
 	}
 	if first := neighbours[0]; first != g && first.Verdict.Decided && g.Verdict.Decided {
 		d.Delegated = fmt.Sprintf("Follow the plan of cluster %s: it bootstraps %s too", first.Name, g.Name)

@@ -281,16 +281,17 @@ func mayHaveFailedToJoin(m *state.Member) bool {
 func (r *joinProcedure) title(g *state.Group, force bool) (t plan.Title) {
 	base := r.begin[g]
 	up := prose.Join(state.Names(g.ComponentOf(base).Members))
+	var situation prose.Text
 	switch {
 	case force:
 		t.Condition = "If all nodes are non-primary"
 	case slices.Contains(r.forced, g) && mayHaveFailedToJoin(base):
-		t.Lead = fmt.Sprintf("searchd is running on %s without quorum, or has not joined: its searchd.log shows which", up)
+		situation = fmt.Sprintf("searchd is running on %s without quorum, or has not joined: its searchd.log shows which", up)
 		t.Condition = "If it is non-primary"
 	case slices.Contains(r.forced, g):
-		t.Lead = fmt.Sprintf("Cluster %q is running on %s without quorum", g.Name, up)
+		situation = fmt.Sprintf("Cluster %q is running on %s without quorum", g.Name, up)
 	default:
-		t.Lead = fmt.Sprintf("Cluster %q is running on %s", g.Name, up)
+		situation = fmt.Sprintf("Cluster %q is running on %s", g.Name, up)
 	}
 	if forced := lists.Distinct(r.forced, func(o *state.Group) string { return r.begin[o].NodeName() }); len(forced) > 0 {
 		t.After = append(t.After, "make "+prose.Join(forced)+" Primary with pc.bootstrap")
@@ -301,13 +302,13 @@ func (r *joinProcedure) title(g *state.Group, force bool) (t plan.Title) {
 		t.After = append(t.After, prose.Either(isRunning, "restart ", "start ")+prose.Join(stopped))
 	}
 	if cutOff := r.cutOff(g); g.ComponentOf(base).IsSplit() {
-		t.Lead += ": the network has split it"
+		situation += ": the network has split it"
 		t.After = append(t.After, "repair the network")
 	} else if len(cutOff) > 0 {
 		verb := prose.Either(slices.ContainsFunc(cutOff, mayHaveFailedToJoin), "reconnect ", "repair the network to ")
 		t.After = append(t.After, verb+prose.Join(state.Names(cutOff)))
 	}
-	t.State = []string{t.Lead}
+	t.Tell(situation)
 	switch left := lists.Where(g.Members, func(m *state.Member) bool { return m.Member != "no" && !slices.Contains(r.running, m.Host) }); {
 	case len(t.After) > 0:
 	case len(left) > 0:

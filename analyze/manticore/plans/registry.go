@@ -60,8 +60,8 @@ func draftRebuild(g *state.Group, base *state.Member) (plan.Draft, bool) {
 	d.Promise = []analyze.Promise{{Node: h.Name}}
 	d.Warnings = dir.warnings
 	addStandaloneActions(&d, dir)
-	d.Title.Lead = "The tables exist, but no node has the manticore.json that defines the cluster"
-	d.Title.State = []string{d.Title.Lead}
+	d.Title.SetOpening("")
+	d.Title.Tell("The tables exist, but no node has the manticore.json that defines the cluster")
 	d.Title.Suffix = ". Afterwards create the cluster again"
 	recreation := recreateCluster(g, base)
 	d.Actions = append(d.Actions, recreation...)

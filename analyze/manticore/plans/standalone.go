@@ -54,8 +54,7 @@ func StandaloneDraft(g *state.Group) plan.Draft {
 	}
 	if h.Node.Observed.IsUp() {
 		d.ID = "start"
-		d.Title.Lead = "The server on " + h.Name + " is running, and belongs to no cluster"
-		d.Title.State = []string{d.Title.Lead}
+		d.Title.Tell("The server on " + h.Name + " is running, and belongs to no cluster")
 		return d
 	}
 	dir := &directory{host: h, groups: []*state.Group{g}, rebuildsRegistry: h.Broken() && !h.IsUsable(h.Salvage)}

@@ -12,13 +12,13 @@ import (
 
 // A relation is how the tables of one member compare with those of another.
 type relation struct {
-	Order    int      // of the first against the second
-	OK       bool     // Order is proven
-	Diverged bool     // each has what the other lacks
-	Foreign  bool     // nothing shows that they have a past in common
-	Why      []string // what differs, table by table
-	Fork     *fork    // the same transaction with other content
-	Truncate string   // a table that one of them may have emptied
+	Order    int          // of the first against the second
+	OK       bool         // Order is proven
+	Diverged bool         // each has what the other lacks
+	Foreign  bool         // nothing shows that they have a past in common
+	Why      []prose.Text // what differs, table by table
+	Fork     *fork        // the same transaction with other content
+	Truncate string       // a table that one of them may have emptied
 
 	MayHaveForked bool // the numbers give an order, but a split brain is neither shown nor excluded
 }

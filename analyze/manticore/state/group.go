@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A cluster is judged in four stages. Each is a type that has the one before in
@@ -80,9 +81,9 @@ func (m *Member) Replicates(name string) bool { return m.isReplicated[name] }
 
 // A Standing says whether a host is a member, and whether its tables count.
 type Standing struct {
-	Member string // yes, no (it left), or unknown
-	Counts bool   // its tables are ranked
-	Why    string // why it does not count, "" if it does
+	Member string     // yes, no (it left), or unknown
+	Counts bool       // its tables are ranked
+	Why    prose.Text // why it does not count, "" if it does
 }
 
 func (m *Member) NodeName() string { return m.Host.Name }

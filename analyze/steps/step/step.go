@@ -2,7 +2,11 @@
 // with what reach. The page, the typed steps, recover.sh and the audit read the result, and never each other's text.
 package step
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
 
 // A Step is one command of a plan, for one or more nodes. Neighbours can share a number.
 type Step struct {
@@ -20,7 +24,7 @@ type Step struct {
 
 	// No decision may depend on these words.
 	Heading Heading
-	Reason  string
+	Reason  prose.Text
 }
 
 // EditsText reports whether the step changes text files, which keep their names.

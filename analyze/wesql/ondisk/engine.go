@@ -12,6 +12,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
 	"github.com/lastwrite/lastwrite/parse/wesql/smartengine"
@@ -50,7 +51,7 @@ type EngineProblem struct {
 	Finding string     `json:"finding"`
 	At      parse.Span `json:"at"`
 	Quote   string     `json:"quote"`
-	Detail  string     `json:"detail"`
+	Detail  prose.Text `json:"detail"`
 }
 
 // findEngine returns the directory of the engine: as configured, else in the
@@ -193,7 +194,7 @@ func (e *Engine) rows() {
 type RepairedFile struct {
 	Name    string         `json:"name"` // in the directory of the engine
 	Op      analyze.StepOp `json:"op"`
-	Because string         `json:"because"`
+	Because prose.Text     `json:"because"`
 	Parts   []analyze.Part `json:"parts"` // those of the node have self as theirs
 	Lines   []string       `json:"lines"` // its text, where that is short; null where only the parts have it
 }

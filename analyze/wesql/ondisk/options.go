@@ -1,13 +1,15 @@
 package ondisk
 
 import (
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse"
 )
 
 // A Force is an option that is meant for one start.
 type Force struct {
-	Name, Does string
-	At         parse.Span
+	Name string
+	Does prose.Text
+	At   parse.Span
 }
 
 func (m *Model) Forces() (out []Force) {

@@ -91,11 +91,10 @@ func Drafts(g *state.Group) []plan.Draft {
 // askAboutAbsentMembers is for a cluster that has a leader. A member without a copy may be intact or even running, so only the operator can give it up.
 func askAboutAbsentMembers(g *state.Group) plan.Draft {
 	missing := g.Verdict.Missing
-	title := fmt.Sprintf("%s leads, and has every committed entry. %s %s %s not provided",
+	situation := fmt.Sprintf("%s leads, and has every committed entry. %s %s %s not provided",
 		g.Leader().Name, prose.Verb(len(missing), "The member", "The members"), prose.Join(missing), prose.Verb(len(missing), "was", "were"))
 
-	d := plan.Ask("find-members", title, "not every member was analyzed")
-	d.Title.State = []string{title}
+	d := plan.Ask("find-members", "", "not every member was analyzed").Because(situation)
 	d.Preface = []analyze.Command{{Run: analyze.Task("If a member still has its data directory, collect again with its host.")}}
 	d.Title.IfLost = missing
 	d.Never = neverStop(g)

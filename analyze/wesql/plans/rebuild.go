@@ -46,7 +46,7 @@ func draftRebuild(g *state.Group) (plan.Draft, bool) {
 	}
 	s := holder.Store
 	if s.SnapshotFault != "" {
-		p.Title.Lead = "Look for an intact snapshot or a backup first"
+		p.Title.SetOpening("Look for an intact snapshot or a backup first")
 		p.Title.Tell("In this copy of the object store, " + s.SnapshotFault)
 		p.Title.Condition = "If the bucket has an intact one"
 	}

@@ -27,17 +27,17 @@ func (w *restart) leaveMajorityRunning(d *plan.Draft) {
 	changesRunning := slices.ContainsFunc(d.Actions, func(a recovery.Action) bool {
 		return isOnRunning(a) && (a.Op == recovery.Stop || a.Op == recovery.Disable) && !isForCopy(a)
 	})
-	isPlainStart := !w.alone() && !w.short() && !g.Verdict.Provisional && d.Title.Lead == ""
+	isPlainStart := !w.alone() && !w.short() && !g.Verdict.Provisional && d.Title.Opening() == ""
 	if len(lists.Where(up, g.Votes)) < max(1, g.Need()) || changesRunning || !isPlainStart {
 		return
 	}
 	down := lists.Where(w.starting(), func(m *ondisk.Model) bool { return !slices.Contains(up, m) })
 	d.Actions, d.Placement = slices.DeleteFunc(d.Actions, isNeedless), slices.DeleteFunc(d.Placement, isNeedless)
-	d.Title.Lead = "A majority is running: " + prose.Join(state.Names(up))
+	situation := "A majority is running: " + prose.Join(state.Names(up))
 	if leader := g.Leader(); leader != nil {
-		d.Title.Lead += ". The leader is " + leader.Name
+		situation += ". The leader is " + leader.Name
 	}
-	d.Title.State = []string{d.Title.Lead}
+	d.Title.Tell(situation)
 	d.Title.Before[len(d.Title.Before)-1] = prose.If(len(down) > 0, "start %s", prose.Join(state.Names(down)))
 	if slices.Contains(up, w.base) && slices.ContainsFunc(d.Actions, isClone) {
 		d.Title.Suffix = ". That stops " + w.base.Name + prose.If(len(lists.Where(w.starting(), g.Votes)) <= g.Need(), ", and the cluster with it,") +

@@ -164,7 +164,7 @@ func (w *restart) actions(written bool) []recovery.Action {
 			start = do.Start{Options: options, Why: "it has lost its member list and its vote (LWW037)"}
 		} else if w.group.Moved() && w.group.Place0(m) > 0 {
 			start.Options = forceChange(w.group, memberString(w.group, m))
-			start.Why = strings.TrimPrefix(start.Why+"; this one start sets the new addresses", "; ")
+			start.Why = prose.If(start.Why != "", "%s; ", start.Why) + "this one start sets the new addresses"
 		}
 
 		a := start.On(m.Host())

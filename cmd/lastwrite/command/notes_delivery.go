@@ -67,7 +67,7 @@ func (d *delivery) add(c *analyze.Command, node string) {
 
 // isLocal reports whether a command is typed on the machine that has the copies.
 func (d *delivery) isLocal(c *analyze.Command) bool {
-	return d.isOnOwnHost || c.IsRemote() || c.Node == ""
+	return d.isOnOwnHost || c.Remote || c.Node == ""
 }
 
 // pathFor returns the directory in which the commands of a step find the copies.

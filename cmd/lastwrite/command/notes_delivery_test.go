@@ -132,7 +132,7 @@ func TestLocalStepsNeedNoTransfer(t *testing.T) {
 
 	for _, c := range []analyze.Command{
 		{Run: staging.Actions(1)[0].Code.Block()},
-		{Node: "n1", Run: "tar -C OUT/n1 -cf - . | kubectl exec -i n1 -- tar -xf -"},
+		{Node: "n1", Run: "tar -C OUT/n1 -cf - . | kubectl exec -i n1 -- tar -xf -", Remote: true},
 	} {
 		p := &analyze.Plan{Steps: []analyze.Step{{Op: analyze.Copy, Node: "n1"}}, Commands: []analyze.Command{c}}
 		d := newDelivery(p, "/srv/new", false)

@@ -83,7 +83,8 @@ func Confirm(c *analyze.Cluster, before *previous.Cluster, lost []string, compar
 		// A recovery changes the verdict, and may change the UUID of a node.
 		c.Plans, c.Findings = nil, lists.Where(c.Findings, func(f analyze.Finding) bool { return f.ID != "LWX004" && f.ID != "LWX026" })
 	}
-	x.Summary, c.Incident = summary(c, &x), &x
+	summarize(c, &x)
+	c.Incident = &x
 }
 
 // withdrawHealthy corrects an answer that was made without the earlier analysis, and found nothing to recover.
@@ -108,7 +109,8 @@ func (k *confirmation) withdrawHealthy(kept keptHistory) {
 
 	c.Answer.Kind, c.Answer.Headline = analyze.Begin, title
 	c.Answer.Parts = analyze.AnswerParts{State: []string{state + "."}, Do: advice, Decision: title}
-	p.Kind, p.Title = analyze.Begin, title
+	p.Kind = analyze.Begin
+	p.Retitle(title)
 }
 
 // wasDecidedLater reports whether the earlier answer left the plan open: it asked for a side, or for members that a script then declared lost.

@@ -68,7 +68,7 @@ func withDecision(x analyze.Incident, c *analyze.Cluster, lost []string) *analyz
 	if len(lost) > 0 {
 		x.Decision = fmt.Sprintf("Declared permanently lost: %s. %s", prose.Join(lists.Map(lost, c.MemberLabel)), x.Decision)
 	}
-	x.Summary = summary(c, &x)
+	summarize(c, &x)
 	return &x
 }
 
@@ -139,16 +139,18 @@ func keptData(base, details string) string {
 	return "Decision: continue from the data of " + base + details + "."
 }
 
-// summary joins the parts of an incident. Nodes that went down alike share a clause.
-func summary(c *analyze.Cluster, x *analyze.Incident) string {
+// summarize joins the parts of an incident. Nodes that went down alike share a clause.
+func summarize(c *analyze.Cluster, x *analyze.Incident) {
 	clauses := lists.Map(lists.GroupBy(serverOutages(x), func(o analyze.Outage) string { return o.Text }), func(same []analyze.Outage) string {
 		return prose.Join(prose.Shortened(lists.Map(same, func(o analyze.Outage) string { return o.Node }))) + " " + same[0].Text
 	})
 	text := prose.Paragraph(clusterLabel(c, x)+":", prose.Ended(strings.Join(prose.Shortened(clauses), "; ")), x.Cause)
 	if x.Recovery == nil {
-		return prose.Paragraph(text, describeRuns(analyze.CurrentRecoveries(c.Nodes)), x.Decision, x.Loss)
+		x.BeforeLoss = prose.Paragraph(text, describeRuns(analyze.CurrentRecoveries(c.Nodes)), x.Decision)
+	} else {
+		x.BeforeLoss = prose.Paragraph(text, x.Decision, describeRuns(runsAfter(c, x.Outages)), x.Recovery.Text)
 	}
-	return prose.Paragraph(text, x.Decision, describeRuns(runsAfter(c, x.Outages)), x.Recovery.Text, x.Loss)
+	x.Summary = prose.Paragraph(x.BeforeLoss, x.Loss)
 }
 
 // clusterLabel names a cluster. Raft clusters have no name, so their nodes identify them.

@@ -23,7 +23,7 @@ type Node struct {
 	Restorable   bool                `json:"restorable"`
 	Verdict      string              `json:"verdict" redact:"keep"` // good, passed, bad, unchecked
 	Position     string              `json:"position"`
-	How          string              `json:"how"` // how to restore it, or why that is not possible
+	How          prose.Text          `json:"how"` // how to restore it, or why that is not possible
 	Problems     []Problem           `json:"problems"`
 	Checked      []analyze.FileCheck `json:"checked"`              // none with --deep=false
 	Caveats      []string            `json:"caveats,omitempty"`    // what the verdict does not cover
@@ -40,8 +40,8 @@ type Node struct {
 
 // A Problem is a finding that prevents a complete restore.
 type Problem struct {
-	ID     string `json:"id" redact:"keep"`
-	Detail string `json:"detail"`
+	ID     string     `json:"id" redact:"keep"`
+	Detail prose.Text `json:"detail"`
 }
 
 // tooNew is the finding about files of a later release.

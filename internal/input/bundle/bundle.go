@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Format is the format and version of what this package writes.
@@ -116,8 +117,12 @@ type Node struct {
 type Note struct {
 	Severity analyze.Severity `json:"severity"`
 	Path     string           `json:"path"`
-	Text     string           `json:"text"`
+	Text     prose.Text       `json:"text"`
+	Kind     string           `json:"kind,omitempty" redact:"keep"` // a source.StrangerKind, or OtherNote
 }
+
+// OtherNote is the Kind of a note that has none in the report.
+const OtherNote = "other"
 
 // ErrNotInBundle is what reading a file of an input's listing gives.
 var ErrNotInBundle = errors.New("not in the bundle: this needs the original directory")

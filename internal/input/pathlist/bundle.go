@@ -182,7 +182,7 @@ func (b *Bundle) describe() report.Input {
 func (b *Bundle) notes() (out []report.Note) {
 	m := &b.Manifest
 	for _, n := range m.Notes {
-		out = append(out, report.Note{Severity: n.Severity, Path: n.Path, Text: n.Text})
+		out = append(out, report.Note{Severity: n.Severity, Path: n.Path, Text: n.Text, Kind: string(strangerKind(n))})
 	}
 	for i, in := range m.Inputs {
 		severity := analyze.Warning

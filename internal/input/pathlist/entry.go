@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/input/source"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -66,7 +67,7 @@ type Entry struct {
 // A Defect keeps an entry from being read completely.
 type Defect struct {
 	Err  error
-	Text string // a clause without the path, with the remedy
+	Text prose.Text // a clause without the path, with the remedy
 	// IsLimit says that the cause is in this program or this machine, so the entry may be intact.
 	IsLimit bool
 }

@@ -43,7 +43,8 @@ func (in *Input) Notes(hasAnswer bool) (notes []report.Note) {
 		if s.Unread {
 			severity = analyze.Error
 		}
-		add(severity, path.Join(in.path, s.Path), s.Reason+prose.If(source.IsDenied(s.Reason) && !hasAnswer, "; run with sudo"))
+		text := s.Reason + prose.If(source.IsDenied(s.Reason) && !hasAnswer, "; run with sudo")
+		notes = append(notes, report.Note{Severity: severity, Path: path.Join(in.path, s.Path), Text: text, Kind: string(s.Kind)})
 	}
 	return notes
 }

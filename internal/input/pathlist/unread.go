@@ -19,8 +19,8 @@ func (in *Input) UnreadFiles() (files []pipeline.UnreadFile) {
 		files = append(files, pipeline.UnreadFile{Path: ".", Cause: "the archive is incomplete"})
 	}
 	for _, s := range in.tree.Strangers() {
-		if s.Unread && !source.IsLink(s.Reason) { // the families ask for the targets of links
-			files = append(files, unreadFile(s.Path, s.Reason))
+		if s.Unread && s.Kind != source.OutwardLink { // the families ask for the targets of links
+			files = append(files, unreadFile(s.Path, s.Reason, s.Kind))
 		}
 	}
 	return files
@@ -35,14 +35,15 @@ func (s *StoredInput) UnreadFiles() (files []pipeline.UnreadFile) {
 	isDirectory := s.From.Manifest.Inputs[s.Number].Kind == string(source.Directory)
 	for _, n := range s.From.Manifest.Notes {
 		name, below := strings.CutPrefix(path.Clean(n.Path), root+"/")
+		kind := strangerKind(n)
 		wasListed := len(s.Manifest.Files) > 0 || isDirectory && !source.IsDenied(n.Text)
 		switch {
-		case n.Severity != analyze.Error || source.IsLink(n.Text):
+		case n.Severity != analyze.Error || kind == source.OutwardLink:
 		case path.Clean(n.Path) == root && wasListed && len(s.Stored()) == 0: // it was read, and held no node
 		case path.Clean(n.Path) == root:
-			files = append(files, unreadFile(".", n.Text))
+			files = append(files, unreadFile(".", n.Text, kind))
 		case below || root == ".":
-			files = append(files, unreadFile(name, n.Text))
+			files = append(files, unreadFile(name, n.Text, kind))
 		}
 	}
 	// A parser's error is noted again for the directory of the node, or for the input.
@@ -53,8 +54,8 @@ func (s *StoredInput) UnreadFiles() (files []pipeline.UnreadFile) {
 	})
 }
 
-func unreadFile(name, reason string) pipeline.UnreadFile {
-	f := pipeline.UnreadFile{Path: name, Cause: reason, Denied: source.IsDenied(reason), Stray: source.IsStray(reason)}
+func unreadFile(name string, reason prose.Text, kind source.StrangerKind) pipeline.UnreadFile {
+	f := pipeline.UnreadFile{Path: name, Cause: reason, Denied: source.IsDenied(reason), Stray: kind == source.Stray}
 	if f.Denied {
 		f.Cause = "permission denied"
 	}

@@ -94,7 +94,7 @@ func (x *index) refuse(name, reason string) {
 	if len(name) > most {
 		name = strings.ToValidUTF8(name[:most], "") + "…"
 	}
-	x.report(Stranger{Path: name, Reason: reason, Unread: true})
+	x.report(Stranger{Path: name, Kind: Stray, Reason: reason, Unread: true})
 }
 
 // free reports whether a member may be called name, and says so if not.

@@ -25,6 +25,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/clutter"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/progress"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Kind tells directories from archives.
@@ -71,11 +72,21 @@ type faults struct {
 // A Stranger is something in the tree that is not served, or not in full.
 type Stranger struct {
 	Path   string // slash separated, relative to the root of the tree
-	Reason string // why, as a phrase without a full stop
+	Kind   StrangerKind
+	Reason prose.Text // why, as a phrase without a full stop
 	// Unread says that a reader needed a file or directory, and has not seen all of
 	// it. It is false for links, devices and sockets, which hold nothing.
 	Unread bool
 }
+
+// A StrangerKind says what an unread Stranger may hide. Bundles store these values.
+type StrangerKind string
+
+// The kinds. The zero value is a file or directory that may hold anything.
+const (
+	Stray       StrangerKind = "stray" // no server has made it: a FIFO, a refused archive member, or bytes after the end of an archive
+	OutwardLink StrangerKind = "link"  // it leads out of the input
+)
 
 // A Tree is one opened input. Its methods may be called concurrently, except
 // Close.
@@ -234,7 +245,7 @@ func (t *Tree) listing(name string) ([]fs.DirEntry, error) {
 	}
 	if err != nil {
 		if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errNotDirectory) {
-			t.report(Stranger{Path: name, Reason: t.unlisted(name, err), Unread: true})
+			t.report(t.unlisted(name, err))
 		}
 		return out, err
 	}
@@ -251,11 +262,12 @@ func (t *Tree) listing(name string) ([]fs.DirEntry, error) {
 
 // unlisted says why a directory cannot be listed, and what to do about a link that leads
 // out of the tree.
-func (t *Tree) unlisted(name string, err error) string {
+func (t *Tree) unlisted(name string, err error) Stranger {
 	if target, notLink := t.store.readlink(name); notLink == nil {
-		return linkOutside + Printable(target) + ", which was not copied: copy it again and follow symlinks (tar -h, rsync -L)"
+		text := "this is a link to " + Printable(target) + ", which was not copied: copy it again and follow symlinks (tar -h, rsync -L)"
+		return Stranger{Path: name, Kind: OutwardLink, Reason: text, Unread: true}
 	}
-	return "directory that cannot be listed: " + reason(err)
+	return Stranger{Path: name, Reason: "directory that cannot be listed: " + reason(err), Unread: true}
 }
 
 // openFile opens a regular file and reports why if it cannot.

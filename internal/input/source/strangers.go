@@ -39,7 +39,9 @@ func (t *Tree) report(s Stranger) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	key := s.Path + "\x00" + s.Reason
-	s.Unread = s.Unread || t.strangers[key].Unread // an earlier reader needed it
+	if earlier := t.strangers[key]; earlier.Unread { // a reader needed it
+		s = earlier
+	}
 	t.strangers[key] = s
 }
 
@@ -57,6 +59,6 @@ func (t *Tree) reportNeededPipe(name string) {
 		return
 	}
 	if problem, text := describeMode(info.Mode()); problem == FIFO {
-		t.report(Stranger{Path: name, Reason: text, Unread: true})
+		t.report(Stranger{Path: name, Kind: Stray, Reason: text, Unread: true})
 	}
 }

@@ -70,7 +70,7 @@ func (a *archive) finishTar(s *source) error {
 		break
 	}
 	if trailing {
-		a.report(Stranger{Path: ".", Reason: trailingBytes, Unread: true})
+		a.report(Stranger{Path: ".", Kind: Stray, Reason: "bytes after the end of the archive, not read", Unread: true})
 	}
 	return nil
 }

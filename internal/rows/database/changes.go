@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // Changes has the SQL that makes the changes of one side of a fork on the other side.
@@ -22,10 +24,11 @@ type Changes struct {
 
 // Withheld is a change that is not shown to be independent of the kept side.
 type Withheld struct {
-	Table, Reason string
-	Key           string // that collides, with its values
-	Statement     string
-	Kept          string // the change of the kept side that it collides with
+	Table     string
+	Reason    prose.Text
+	Key       string // that collides, with its values
+	Statement string
+	Kept      string // the change of the kept side that it collides with
 }
 
 // A change is one row that a side has inserted, updated or deleted.

@@ -48,13 +48,13 @@ type Source struct {
 
 // A Header says which state of a node the rows are.
 type Header struct {
-	Node     string   `json:"node"`
-	UUID     string   `json:"uuid,omitempty"`
-	Seqno    *int64   `json:"seqno,omitempty"`
-	Index    uint64   `json:"index,omitempty"` // of a Raft log
-	Title    string   `json:"title"`           // the node and its position
-	Notes    []string `json:"notes,omitempty"`
-	Warnings []string `json:"warnings,omitempty"` // why any row may be wrong
+	Node     string     `json:"node"`
+	UUID     string     `json:"uuid,omitempty"`
+	Seqno    *int64     `json:"seqno,omitempty"`
+	Index    uint64     `json:"index,omitempty"` // of a Raft log
+	Title    prose.Text `json:"title"`           // the node and its position
+	Notes    []string   `json:"notes,omitempty"`
+	Warnings []string   `json:"warnings,omitempty"` // why any row may be wrong
 
 	Source analyze.Provenance `json:"source,omitzero"` // of a backup
 

@@ -137,7 +137,7 @@ func (x *Extraction) findKeptRows(ctx context.Context) (*keptRows, error) {
 
 // A conflictEntry is one transaction of the report.
 type conflictEntry struct {
-	Heading, Why string
+	Heading, Why prose.Text
 	Cause        string
 	LostNode     string
 	KeptNode     string

@@ -57,9 +57,9 @@ type Summary struct {
 
 // A Gap is a range of seqnos whose content is not available.
 type Gap struct {
-	First  int64  `json:"first_seqno"`
-	Last   int64  `json:"last_seqno"`
-	Reason string `json:"reason"`
+	First  int64      `json:"first_seqno"`
+	Last   int64      `json:"last_seqno"`
+	Reason prose.Text `json:"reason"`
 }
 
 // A Reason says why transactions are withheld.

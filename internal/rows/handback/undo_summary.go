@@ -98,8 +98,8 @@ func (s *UndoSummary) StagedConflicts() string {
 
 // Irreversible lists the transactions that cannot be undone, or not entirely, for one reason.
 type Irreversible struct {
-	Seqnos []int64 `json:"seqnos"`
-	Reason string  `json:"reason"`
+	Seqnos []int64    `json:"seqnos"`
+	Reason prose.Text `json:"reason"`
 }
 
 func (s *UndoSummary) cannotUndo(seqno int64, reason string) {

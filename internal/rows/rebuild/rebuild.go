@@ -50,7 +50,7 @@ type Database struct {
 // A MissingError says that the databases cannot be rebuilt at an index.
 type MissingError struct {
 	Index  uint64
-	Why    []string
+	Why    []prose.Text
 	Ranges []Range // where they can be
 }
 

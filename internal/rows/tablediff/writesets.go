@@ -18,7 +18,7 @@ import (
 type Gap struct {
 	Ahead        int               // the side with the higher seqno
 	Transactions *handback.Request // nil if there are none, or if the nodes have different histories
-	Text         string
+	Text         prose.Text
 	IsUnknown    bool // a node has no position
 }
 

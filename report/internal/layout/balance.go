@@ -17,7 +17,7 @@ const mostRanges = 16
 
 // A Balance is the table of what one plan makes of the input.
 type Balance struct {
-	Title string
+	Title prose.Text
 	Table Table
 }
 

@@ -1,6 +1,7 @@
 package invocation
 
 import (
+	"cmp"
 	"encoding/json"
 	"path"
 	"slices"
@@ -32,7 +33,7 @@ func (a *Analysis) Bundle(redaction string, r *report.Redactor) (*bundle.Bundle,
 		if slices.Contains(a.Choice.BackupNotes, n) && a.Choice.Verification != nil {
 			m.BackupNotes = append(m.BackupNotes, bundle.Note{Severity: n.Severity, Path: n.Path, Text: n.Text})
 		} else {
-			m.Notes = append(m.Notes, bundle.Note{Severity: n.Severity, Path: n.Path, Text: n.Text})
+			m.Notes = append(m.Notes, bundle.Note{Severity: n.Severity, Path: n.Path, Text: n.Text, Kind: cmp.Or(n.Kind, bundle.OtherNote)})
 		}
 	}
 	if len(m.Inputs) == 0 { // there are only verdicts

@@ -9,11 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A Job is a group of commands in the help, in the order in which they are used.
 type Job struct {
-	Title    string
+	Title    prose.Text
 	Commands []*cobra.Command
 }
 

@@ -28,6 +28,8 @@ type undoStager struct {
 	args    []string
 	options *invocation.ExtractOptions
 	logs    *choice.Logs
+
+	isUnprepared bool // the stage has failed in the part that it shares with a dump
 }
 
 // stagedTemporary becomes undo.sql once it is complete.
@@ -112,15 +114,14 @@ func (u *undoStager) explainRefusal(ctx context.Context, direct *handback.UndoSu
 		names = u.options.Tables
 	}
 
-	// Without names, the refusal may concern another table than the one that the operator will choose.
-	if err := u.tryDump(ctx, direct, names); err != nil {
+	// Without names, the refusal may concern another table than the one that the operator will choose, unless the stage got no further.
+	if err := u.tryDump(ctx, direct, names); err != nil && (len(names) > 0 || u.isUnprepared) {
+		said, _, _ := strings.Cut(reason.Error(), "\n")
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		if isSame := strings.Contains(reason.Error(), first); isSame || len(names) > 0 {
-			direct.Notes = append(direct.Notes, "dump --until cannot write the earlier tables either"+prose.If(!isSame, ": %s", first)+
-				". This restores a private server up to the mistake, or as far as the logs lead. Copy the rows from there.")
-			direct.Advice = recovery.Request{Paths: u.args}.KeptRehearsal(u.pointFlags(direct))
-			return
-		}
+		direct.Notes = append(direct.Notes, "dump --until cannot write the earlier tables either"+prose.If(first != said, ": %s", first)+
+			". This restores a private server up to the mistake, or as far as the logs lead. Copy the rows from there.")
+		direct.Advice = recovery.Request{Paths: u.args}.KeptRehearsal(u.pointFlags(direct))
+		return
 	}
 
 	direct.Notes = append(direct.Notes, "This writes the tables as they were before. If they still exist, add --into DATABASE or --replace.")
@@ -159,6 +160,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 
 	source, plan, err := in.prepareWithPages(ctx, u.args)
 	if err != nil {
+		u.isUnprepared = true
 		return nil, err
 	}
 	if at := plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
