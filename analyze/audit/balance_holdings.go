@@ -281,6 +281,10 @@ func (r *result) termRanges() []Range {
 
 	logged := r.highestLoggedTerm()
 	x := Range{Source: StoredTerm, Fate: Superseded, Reason: noMajority}
+
+	// The member that stops first misses the handover. If none has, a copy or an edit may have set the times of the files.
+	trustsTimes := slices.ContainsFunc(r.Nodes, func(n *Node) bool { return slices.Contains(voters, n.ID) && n.Term <= logged })
+
 	lacksOpen := false
 	excluded := 0 // the voters that have no part in a commit of those terms
 	for _, n := range r.Nodes {
@@ -288,6 +292,8 @@ func (r *result) termRanges() []Range {
 		case n.EndsInRecovery: // its term is that of a tool, or of an election that the tool has overruled
 			return nil
 		case !slices.Contains(voters, n.ID):
+		case n.WasClosedLater && trustsTimes:
+			excluded++
 		case n.Term > logged && (n.MayLackEnd || n.HasBlankEnd):
 			lacksOpen = lacksOpen || n.MayLackEnd
 			x.Nodes, x.Term = append(x.Nodes, n.Name), max(x.Term, n.Term)

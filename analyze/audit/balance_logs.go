@@ -138,7 +138,7 @@ func (r *result) logRanges(n *Node) (ranges []Range) {
 			ranges = append(ranges, r.unappliedRanges(n, x, unapplied)...)
 		case !r.isOnlyReceived(n, run):
 			ranges = append(ranges, r.split(n, x)...)
-		case doubted > 0 && run.Last >= doubted:
+		case doubted > 0 && run.Last >= doubted, r.listsRun(n, run):
 			x.Fate, x.Reason = Unread, inNoTable
 			ranges = append(ranges, x)
 		default:

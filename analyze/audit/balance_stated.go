@@ -25,6 +25,13 @@ func (r *result) withStatedLosses(b Balance) Balance {
 	return b
 }
 
+// listsRun reports whether the plan lists some entries of a run as a possible loss of its node.
+func (r *result) listsRun(n *Node, run Run) bool {
+	return slices.ContainsFunc(r.plan.Losses, func(loss Loss) bool {
+		return loss.Node == n.Name && !loss.IsUncommitted && loss.First <= run.Last && run.First <= loss.Last
+	})
+}
+
 // countsLossOf reports whether the plan lists entries of a node as lost.
 func (r *result) countsLossOf(n *Node) bool {
 	return slices.ContainsFunc(r.plan.Losses, func(loss Loss) bool { return loss.Node == n.Name && !loss.IsUnreplicated && !loss.IsUncommitted })

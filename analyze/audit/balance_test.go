@@ -55,6 +55,8 @@ func TestBalanceOfNumberedLogs(t *testing.T) {
 	assert.Empty(t, missing(logs("vxxy", "vxx")))
 	assert.Empty(t, missing(logs("vxx", "vxxvv")), "views")
 	assert.Empty(t, missing(logs("vxx", "vxxy"), func(o *outage) { o.b.Witnesses[0].Index = 3 }), "only received")
+	mayBeAcknowledged := func(o *outage) { o.b.Witnesses[0].Index, o.Losses = 3, []Loss{{Node: "b", First: 4, Last: 4}} }
+	assert.Equal(t, []string{"b gcache 4-4, 1 writes: unread"}, missing(logs("vxx", "vxxy"), mayBeAcknowledged))
 	manyReceived := []change{logs("vxx", "vxx"+strings.Repeat("y", 20)), func(o *outage) { o.b.Witnesses[0].Index = 3 }}
 	assert.Equal(t, []string{"b gcache 4-23, 20 writes: unread"}, missing(manyReceived...))
 	assert.Empty(t, missing(logs("vxyzz", "vxvzz")), "a view in the place of a write, and then an IST")
@@ -122,6 +124,12 @@ func TestBalanceOfStoredTerms(t *testing.T) {
 
 	assert.Equal(t, []string{"a+b stored-term 0-0, 0 writes: unread"}, missing(equal, elected))
 	assert.Empty(t, missing(equal, elected, thirdIsAlone))
+
+	closedLater := func(o *outage) { o.a.WasClosedLater, o.b.WasClosedLater = true, true }
+	assert.Len(t, missing(equal, elected, closedLater), 1, "no provided voter has missed the election")
+	assert.Empty(t, missing(equal, elected, closedLater, func(o *outage) { o.b.Term, o.b.WasClosedLater = 0, false }, func(o *outage) {
+		o.a.Views = viewOf(0, "1", "2")
+	}))
 	assert.Empty(t, missing(equal, elected, func(o *outage) { o.a.EndsInRecovery = true }))
 }
 

@@ -62,6 +62,8 @@ type Node struct {
 	// Term is the one that a Raft member has stored. MayLackEnd says that nothing shows its last segment to be among its files.
 	Term       uint64 `json:"term,omitempty"`
 	MayLackEnd bool   `json:"may_lack_end,omitempty"`
+	// WasClosedLater says that the times of its files put the end of its last segment after that term began.
+	WasClosedLater bool `json:"closed_later,omitempty"`
 	// HasBlankEnd says that its open segments have no entry, so that they would also follow a closed segment that is missing.
 	HasBlankEnd bool `json:"blank_end,omitempty"`
 	// MalformedFrom is the first entry with which its database may fail SQLite's check, 0 unless it fails at the end.

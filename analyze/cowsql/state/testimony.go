@@ -42,7 +42,8 @@ func (m *Model) Testify(string) (t audit.Testimony) {
 	}
 	t.Entries, t.Loose = entriesOf(log.Stretches), m.holdings(unnumbered)
 
-	t.Term, t.MayLackEnd, t.EndsInRecovery = m.storedTerm(), m.mayLackLogEnd() && !m.wasClosedAfterElection(), m.Log.Last > m.Log.End
+	t.Term, t.MayLackEnd, t.EndsInRecovery = m.storedTerm(), m.mayLackLogEnd(), m.Log.Last > m.Log.End
+	t.WasClosedLater = t.MayLackEnd && m.wasClosedAfterElection()
 	t.HasBlankEnd = m.HasCurrentOpenSegment() && !m.Log.OpenEntries() && !m.Node.Running
 	t.Directory, t.HasRowsOf, t.IdleFrom = m.SourceName(), m.Summary.Supersedes, m.Summary.IdleSince
 	if found := m.malformedAsNumbered(); found != nil && !found.IsOnlyInOpen {
