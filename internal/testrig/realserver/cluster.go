@@ -17,7 +17,7 @@ import (
 
 const (
 	defaultRedoSize = "4M"
-	defaultLife     = 10 * time.Minute
+	defaultLife     = 30 * time.Minute // on a busy machine, one test can need its server for over ten minutes
 	clusterName     = "lastwrite"
 	keyFile         = "1;a7addd9adea9978fda19f21e6be987880e68ac92632ca052e5bb42b1a506939a\n" // of file_key_management
 )
@@ -32,7 +32,7 @@ type Options struct {
 	Init            map[string]string // what has to be set when the directories are made, and stays: "innodb_page_size": "4K"
 	Settings        map[string]string // any others, or other values than the usual ones: "sync_binlog": "1"
 	Provider        map[string]string // wsrep_provider_options: "gcache.size": "4M"
-	Life            time.Duration     // after which a server is killed, 0 = 10 minutes
+	Life            time.Duration     // after which a server is killed, 0 = 30 minutes
 }
 
 // A Cluster is a set of nodes that are meant to run together.

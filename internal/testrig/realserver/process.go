@@ -132,7 +132,9 @@ func (d *daemon) stop(ctx context.Context) error {
 func killAll(daemons []*daemon) {
 	var gone sync.WaitGroup
 	for _, d := range daemons {
-		_ = killGroup(d.cmd.Process) // it may have ended already
+		if d.running() { // another server may have the ID of an ended one
+			_ = killGroup(d.cmd.Process) // it may end at this moment
+		}
 	}
 	for _, d := range daemons {
 		gone.Go(d.kill)
