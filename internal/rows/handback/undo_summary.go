@@ -238,7 +238,8 @@ type withheldRow struct {
 
 // isConflict tells a later change of rows from the causes that only mean that the row events do not show enough.
 func (u *undoer) isConflict(why collision, opponent int64) bool {
-	return !u.isSelected(opponent) && !slices.Contains([]independence.Cause{laterGap, laterStatement, independence.SchemaChange, independence.UnknownKeys}, why.cause)
+	unproven := []independence.Cause{laterGap, laterStatement, independence.SchemaChange, independence.UnknownKeys}
+	return !u.isSelected(opponent) && !slices.Contains(unproven, why.cause)
 }
 
 func (r *reversal) noteWithheld(m *tableMap, operation rowlog.Operation, c rowlog.Change, why collision, opponent int64) (err error) {

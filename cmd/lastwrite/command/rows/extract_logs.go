@@ -46,7 +46,9 @@ func listLogs(ctx context.Context, p invocation.Printer, binlogs *choice.Logs, f
 	return failure
 }
 
-func listLogsOfServer(ctx context.Context, p invocation.Printer, binlogs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions) error {
+func listLogsOfServer(
+	ctx context.Context, p invocation.Printer, binlogs *choice.Logs, from, to handback.Bound, args []string, o *invocation.ExtractOptions,
+) error {
 	filter := pointintime.Filter{Filter: criteria(o).Filter, From: from.Time, To: to.Time, InOrder: o.InOrder}
 	filter.Start, filter.End = pointintime.Place{Offset: from.Position, In: from.In}, pointintime.Place{Offset: to.Position, In: to.In}
 	if len(o.Tables) > 0 {
