@@ -30,6 +30,10 @@ type BackupSet struct {
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
 	// Decoding is PlainDecoding or FilteredDecoding. It is "" without logs, and in a bundle whose logs were not checked for that.
 	Decoding string `json:"decoding,omitempty" redact:"keep"`
+	// StopGTIDs replaces Stop for .ibb logs, in which the decoder cannot stop at an offset. It has the last one of each replayed domain.
+	StopGTIDs string `json:"stop_gtids,omitempty" redact:"keep"`
+	// Neighbours are the other logs that have parts of the replayed transactions. The decoder looks for them next to Logs.
+	Neighbours []KeptFile `json:"neighbours,omitempty"`
 	// EndsInOpenLog says that a server may be appending to the last log while it is copied.
 	EndsInOpenLog bool `json:"ends_in_open_log,omitempty"`
 	// Prepared counts the transactions that the backup has caught in their commits. They are rolled back, unless CommitsPrepared says that its position has them.
@@ -216,6 +220,8 @@ type KeptBackup struct {
 type KeptFile struct {
 	Paths    []string  `json:"paths,omitempty"`    // on this machine; several for the parts of a split archive
 	Packings []Packing `json:"packings,omitempty"` // the outermost first
+	// LogName is the name that the decoder needs a log to have, "" if any will do.
+	LogName string `json:"log_name,omitempty" redact:"keep"`
 
 	HasCompressedFiles bool `json:"has_compressed_files,omitempty"` // a backup made with --compress
 	IsPiped            bool `json:"is_piped,omitempty"`             // it was read from standard input, so Paths names no file

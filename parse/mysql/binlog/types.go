@@ -51,6 +51,8 @@ const (
 	FirstCompressedRowsType Type = 166
 	LastCompressedRowsType  Type = 171
 	PartialRowsType         Type = 172 // a fragment of a rows event, since 12.3
+
+	MissingPartType Type = 255 // no server writes it: package ibb shows it instead of events whose file is missing or damaged
 )
 
 // typeNames are the names that SHOW BINLOG EVENTS prints.
@@ -84,6 +86,8 @@ func (h *Header) Unread() string {
 	switch t := h.Type; {
 	case t == PartialRowsType:
 		return "fragments of a large row event (Partial_rows)"
+	case t == MissingPartType:
+		return "events that are stored in a missing or damaged earlier log"
 	case h.Flags&FlagIgnorable != 0:
 	case !t.Known():
 		return "an event of the unknown " + t.String()
@@ -96,6 +100,7 @@ func (h *Header) Unread() string {
 // The flags of an event.
 const (
 	FlagInUse     uint16 = 0x0001 // of a format description: the log was not closed
+	FlagRelayLog  uint16 = 0x0040 // of a format description: a replica has written it for its relay log
 	FlagIgnorable uint16 = 0x0080
 )
 
