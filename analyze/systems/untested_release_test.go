@@ -11,7 +11,7 @@ import (
 )
 
 func TestUntestedReleaseIsNoted(t *testing.T) {
-	for version, isUntested := range map[string]bool{"10.11.19": false, "11.8.9": false, "12.3.2": true, "14.0.1": true} {
+	for version, isUntested := range map[string]bool{"10.11.19": false, "12.3.2": false, "13.0.2": false, "13.1.1": true, "14.0.1": true} {
 		files := fstest.MapFS{
 			"aria_log_control":     {Data: []byte("\n")},
 			"mysql/db.frm":         {Data: []byte("\n")},

@@ -20,6 +20,7 @@ var kept = []string{
 	"log_bin", "log_bin_index", "log_basename", "log_tc", "log_tc_size", "sync_binlog", "encrypt_binlog", "binlog_checksum", "binlog_format",
 	"max_binlog_size", "expire_logs_days", "binlog_expire_logs_seconds", "log_slave_updates", "log_replica_updates", "gtid_mode",
 	"enforce_gtid_consistency", "gtid_domain_id", "gtid_strict_mode", "tc_heuristic_recover", "relay_log", "sync_relay_log", "binlog_storage_engine",
+	"binlog_directory",
 
 	"wsrep_on", "wsrep_provider", "wsrep_provider_options", "wsrep_cluster_address", "wsrep_cluster_name", "wsrep_node_name", "wsrep_node_address",
 	"wsrep_node_incoming_address", "wsrep_sst_method", "wsrep_sst_donor", "wsrep_sst_receive_address", "wsrep_data_home_dir", "wsrep_new_cluster",
@@ -30,6 +31,7 @@ var kept = []string{
 	"innodb_page_size", "innodb_log_files_in_group", "innodb_log_file_size", "innodb_redo_log_capacity", "innodb_flush_log_at_trx_commit",
 	"innodb_flush_method", "innodb_force_recovery", "innodb_encrypt_log", "innodb_encrypt_tables", "innodb_read_only", "innodb_doublewrite",
 	"innodb_doublewrite_dir", "aria_log_dir_path", "innodb_checksum_algorithm", "innodb_temp_data_file_path", "innodb_file_per_table", "innodb_fast_shutdown",
+	"innodb_log_archive",
 
 	"serverless", "raft_replication_cluster_info", "raft_replication_cluster_id", "raft_replication_log_type_node",
 	"raft_replication_learner_node", "raft_replication_start_index", "raft_replication_force_change_meta", "raft_replication_force_reset_meta",

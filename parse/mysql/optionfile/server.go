@@ -1,6 +1,7 @@
 package optionfile
 
 import (
+	"path"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse"
@@ -17,6 +18,9 @@ type Server struct {
 	LogBinIndex Value[string] `option:"log_bin_index"`
 	SyncBinlog  Value[int64]  `option:"sync_binlog" json:",omitempty"`
 	LogTC       Value[string] `option:"log_tc"` // log_tc, the file of the transaction coordinator
+
+	// BinlogDirectory is as the option has it. Read it with BinlogDir.
+	BinlogDirectory Value[string] `option:"binlog_directory" json:",omitzero"`
 
 	WsrepOn            Value[bool] `option:"wsrep_on"`
 	ClusterAddress     Value[ClusterAddress]
@@ -77,6 +81,18 @@ func (v *values) logBin() (name Value[string], off Value[bool]) {
 		name.V = ""
 	}
 	return name, off
+}
+
+// BinlogDir returns the directory of the binary logs, which is not Set if they are off or no option moves them. Since MariaDB 12.3,
+// binlog_directory precedes the name from log_bin, for both formats (MariaDB/server sql/mysqld.cc init_server_components).
+func (s *Server) BinlogDir() Value[string] {
+	switch {
+	case s.LogBin.Set && s.BinlogDirectory.V != "":
+		return Value[string]{At: s.BinlogDirectory.At, Set: true, V: path.Join(s.BinlogDirectory.V, path.Dir(s.LogBin.V))}
+	case strings.Contains(s.LogBin.V, "/"):
+		return Value[string]{At: s.LogBin.At, Set: true, V: path.Dir(s.LogBin.V)}
+	}
+	return Value[string]{}
 }
 
 func (s *Server) clusterAddress(v *values) {

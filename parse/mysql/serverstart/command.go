@@ -111,7 +111,7 @@ func (c Command) groupsOf(flavor optionfile.Flavor, release string) optionfile.G
 	return groups
 }
 
-var fileOption = regexp.MustCompile(`^(?:datadir|innodb-(?:data-|undo-dir|log-group-|directories).*|log-bin(?:-index)?|log-basename|log-tc)$`)
+var fileOption = regexp.MustCompile(`^(?:datadir|innodb-(?:data-|undo-dir|log-group-|directories).*|log-bin(?:-index)?|binlog-directory|log-basename|log-tc)$`)
 
 // RedirectsRecovery reports whether a crash recovery without these arguments could open other files than the server does.
 func (c Command) RedirectsRecovery() bool {
