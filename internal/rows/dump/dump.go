@@ -70,6 +70,7 @@ type Entry struct {
 	copy, repair string                               // the commands that bring those rows
 	describe     func() *pointintime.BackupTable      // nil for SQLite
 	constraints  []definition                         // follow all tables
+	isUnsafe     bool                                 // a client could misread its definition, so it cannot be opened
 }
 
 // A definition is a statement, and the function that returns the SQL which runs one like it under its settings.
@@ -120,10 +121,25 @@ type Job struct {
 	CheckInput func(context.Context) error
 	// HasUnreadFiles is called then too.
 	HasUnreadFiles func() bool
+
+	leftOut string // see firstLeftOut
+}
+
+// firstLeftOut names a definition that the SQL will lack, "" if there is none. Any account that may create objects can cause that.
+// It is known before the first row, so the load stops while the server is unchanged, and can be repeated.
+func firstLeftOut(entries []Entry, objects []object) string {
+	if i := slices.IndexFunc(entries, func(e Entry) bool { return e.isUnsafe }); i >= 0 {
+		return "table " + entries[i].Name()
+	}
+	if i := slices.IndexFunc(objects, func(o object) bool { return o.Skipped != "" }); i >= 0 {
+		return objects[i].title()
+	}
+	return ""
 }
 
 // WriteStream writes all tables to w.
 func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
+	j.leftOut = firstLeftOut(j.Tables, j.objects)
 	out := j.begin(w)
 	summary, err := j.each(ctx, func(_ Entry, _ *Outcome, write func(*output) error) error { return write(out) })
 	if err != nil {
@@ -149,6 +165,7 @@ func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
 // WriteFiles writes one file for each table into dir, which loads by itself, and one for all other objects.
 // That one is finished last, and fails if the dump lacks anything. So a load of all files fails then too.
 func (j Job) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
+	j.leftOut = firstLeftOut(j.Tables, j.objects)
 	lastFile, err := j.create(dir, objectsFile)
 	if err != nil {
 		return nil, err
@@ -228,7 +245,7 @@ func (j Job) each(ctx context.Context, into func(Entry, *Outcome, func(*output) 
 }
 
 func (j Job) newSummary() *Summary {
-	return &Summary{Header: j.Header, partialOption: prose.If(j.Format == SQL, "%s", j.dialect.PartialOption())}
+	return &Summary{Header: j.Header, refusesAtStart: j.leftOut != "", partialOption: prose.If(j.Format == SQL, "%s", j.dialect.PartialOption())}
 }
 
 func (j Job) writeTable(ctx context.Context, out *output, t table, outcome *Outcome) error {
@@ -262,6 +279,9 @@ func (j Job) begin(w io.Writer) *output {
 	out.sql("%s", j.sandbox)
 	out.record("header", header, append([]string{"lastwrite dump of " + j.Header.Title}, j.Header.lines()...)...)
 	out.sql("%s", j.prologue)
+	if j.leftOut != "" {
+		out.sql("%s", j.dialect.RefuseAsPartial("what the summary names; first "+j.leftOut))
+	}
 	return out
 }
 

@@ -2,6 +2,7 @@ package dump
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
 )
 
@@ -28,10 +30,16 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts boo
 	}
 	s.addObjects(c, selection)
 	for _, e := range inLoadOrder(selection.Filter(c.Entries)) {
-		if s.addOtherEngine(c, e) {
-			continue
+		entry := Entry{Database: e.Database, Table: e.Table, describe: describeEntry(e)}
+		if d, err := e.Definition(); err == nil {
+			create, err := d.CreateStatement()
+			if err == nil && s.addOtherEngine(c, e, d, create) {
+				continue
+			}
+			entry.isUnsafe = errors.Is(err, sqltext.ErrUnsafe)
 		}
-		s.Tables = append(s.Tables, Entry{Database: e.Database, Table: e.Table, describe: describeEntry(e), open: func(ctx context.Context) (table, error) {
+
+		entry.open = func(ctx context.Context) (table, error) {
 			t, err := c.Open(ctx, e)
 			if err != nil {
 				return nil, err
@@ -42,7 +50,8 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts boo
 				return nil, err
 			}
 			return &innodbTable{Table: t, catalog: c, create: create, peers: peers}, nil
-		}})
+		}
+		s.Tables = append(s.Tables, entry)
 	}
 	return s
 }

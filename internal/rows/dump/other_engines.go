@@ -31,14 +31,12 @@ func (t emptyTable) write(_ context.Context, out *output, _ func(int64)) (*table
 }
 
 // addOtherEngine adds a table of MariaDB whose rows are in files that can be copied, or were only in memory.
-func (s *Source) addOtherEngine(c *tables.Catalog, e *tables.Entry) (isAdded bool) {
-	d, err := e.Definition()
-	if err != nil || d.Engine == "InnoDB" || d.IsMySQL || tables.IsSystemDatabase(e.Database) {
+func (s *Source) addOtherEngine(c *tables.Catalog, e *tables.Entry, d *tabledef.Table, create string) (isAdded bool) {
+	if d.Engine == "InnoDB" || d.IsMySQL || tables.IsSystemDatabase(e.Database) {
 		return false
 	}
-	create, err := d.CreateStatement()
 	files := e.EngineFiles()
-	if err != nil || files == nil && d.Engine != "MEMORY" {
+	if files == nil && d.Engine != "MEMORY" {
 		return false
 	}
 	before, after := d.SessionSettings()

@@ -83,6 +83,8 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	for _, e := range j.Tables {
 		entries[pointintime.Name{Database: e.Database, Object: e.Table}] = e
 	}
+	objects, objectNotes := j.laterObjects()
+	j.leftOut = firstLeftOut(nil, objects) // the plan has refused such tables
 	out := j.begin(w)
 	summary := j.newSummary()
 	summary.Header.Notes = nil
@@ -101,7 +103,9 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	summary.Retry = counts.Retry
 	summary.hasUnreadFiles, summary.hasGaps = j.HasUnreadFiles(), j.HasGaps
-	out.objects(j.laterObjects(summary))
+	summary.Header.Notes = append(summary.Header.Notes, objectNotes...)
+	summary.Objects = lists.Map(objects, func(o object) ObjectOutcome { return o.ObjectOutcome })
+	out.objects(lists.Where(objects, func(o object) bool { return o.Skipped == "" }))
 	out.sql("%s", pointintime.EndOfLoad)
 	var rows int64
 	for _, o := range summary.Tables {
@@ -217,13 +221,13 @@ func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime
 
 // laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.
 // Where tables are replaced, those of the server stay.
-func (j Staged) laterObjects(summary *Summary) (written []object) {
+func (j Staged) laterObjects() (objects []object, notes []string) {
 	if j.Into != "" || j.Replaces {
 		names := lists.Map(j.Plan.Objects, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
 		if len(names) > 0 {
-			summary.Header.Notes = append(summary.Header.Notes, "Not included with "+prose.Either(j.Replaces, "--replace", "--into")+": "+prose.JoinFirst(names, 5)+".")
+			notes = []string{"Not included with " + prose.Either(j.Replaces, "--replace", "--into") + ": " + prose.JoinFirst(names, 5) + "."}
 		}
-		return nil
+		return nil, notes
 	}
 
 	for _, o := range j.Plan.Objects {
@@ -231,12 +235,12 @@ func (j Staged) laterObjects(summary *Summary) (written []object) {
 		if err := checkDatabase(o.Name.Database); err != nil {
 			next.Skipped = err.Error()
 		}
-		if summary.Objects = append(summary.Objects, next.ObjectOutcome); next.Skipped == "" {
+		if next.Skipped == "" {
 			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s", tabledef.CreateDatabase(o.Name.Database, ""), tabledef.QuoteName(o.Name.Database), o.Script(o.Create))
-			written = append(written, next)
 		}
+		objects = append(objects, next)
 	}
-	return written
+	return objects, nil
 }
 
 // CheckInto returns an error unless a name can be that of the database for a copy.

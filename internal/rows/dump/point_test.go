@@ -111,6 +111,28 @@ func TestTableOfAnSQLDump(t *testing.T) {
 }
 
 // TestTablesAsOfASeqno takes what the trial of standalone servers does not: a Galera node, an archive, a sequence and a history.
+func TestALeftOutDefinitionStopsTheLoadBeforeItsFirstChange(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(copyOfShop(t), "all.sql")
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, []byte(strings.ReplaceAll(string(text), "`blog`", "`bl\\og`")), 0o600))
+	const refusal = `(?s)^(?:[^C]|C[^R])*@lastwrite_allow_partial[^\n]*nothing was loaded.*CREATE TABLE`
+
+	sql, summary := run(t, 1, "dump", file)
+	assert.Regexp(t, refusal, sql)
+	assert.Contains(t, summary, "before it loads anything")
+
+	out := filepath.Join(t.TempDir(), "tables")
+	run(t, 1, "dump", file, "--out", out)
+	one, err := os.ReadFile(filepath.Join(out, "shop.orders.sql"))
+	require.NoError(t, err)
+	assert.Regexp(t, refusal, string(one))
+
+	sql, _ = run(t, 0, "dump", file, "--table", "shop.*")
+	assert.NotContains(t, sql, "nothing was loaded")
+}
+
 func TestTablesAsOfASeqno(t *testing.T) {
 	t.Parallel()
 	s := newServer(t, realserver.Options{Binlog: true})

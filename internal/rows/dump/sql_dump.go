@@ -113,7 +113,9 @@ func definitionOf(s sqldump.Statement) definition {
 
 func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bool) {
 	e := Entry{Database: t.Database, Table: t.Table, constraints: lists.Map(t.Constraints, definitionOf)}
-	e.open = func(context.Context) (table, error) { return dumpedTable{t, f}, checkDefinition(t.Database, t.Create) }
+	refusal := checkDefinition(t.Database, t.Create)
+	e.isUnsafe = refusal != nil
+	e.open = func(context.Context) (table, error) { return dumpedTable{t, f}, refusal }
 	e.describe = func() *pointintime.BackupTable {
 		described := &pointintime.BackupTable{Name: pointintime.Name{Database: t.Database, Object: t.Table}, Statements: []string{t.Create.Text}}
 		described.IsSequence = ddl.Parse(t.Create.Text, "").Kind == "SEQUENCE"

@@ -24,6 +24,7 @@ type Summary struct {
 
 	hasUnreadFiles, hasGaps bool
 	isSplit                 bool   // each table has its own file
+	refusesAtStart          bool   // a definition is left out
 	partialOption           string // of the client; "" unless the format is SQL
 	verdict                 string // replaces the usual first sentence
 }
@@ -107,6 +108,7 @@ func (s *Summary) Lines(maxLosses int) []string {
 	}
 	if s.partialOption != "" && s.missing() != "" {
 		ending := prose.Either(s.isSplit, "so the client stops with an error after the first file that lacks something", "so the client loads it and then ends with an error")
+		ending = prose.Either(s.refusesAtStart, "so the client stops with an error before it loads anything", ending)
 		lines = append(lines, "The SQL is incomplete, "+ending+". To accept that, give it "+s.partialOption+".")
 	}
 	verdict := fmt.Sprintf("Dumped %s in %s of %s.", prose.Count(rows, "row"), prose.Count(len(s.Tables)-skipped, "table"), s.Header.Title)

@@ -3,8 +3,10 @@ package handback
 import (
 	"bufio"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 )
@@ -54,6 +56,26 @@ func (o *outputs) close(err error) error {
 		err = errors.Join(err, f.Close())
 	}
 	return err
+}
+
+// prepend puts text before the content of a closed file.
+func (o *outputs) prepend(name, text string) (err error) {
+	file := filepath.Join(o.dir, name)
+	rest := file + ".rest"
+	if err := os.Rename(file, rest); err != nil {
+		return err
+	}
+	content, err := os.Open(rest)
+	if err != nil {
+		return err
+	}
+
+	whole := outputs{dir: o.dir}
+	w, err := whole.createSQL(name, sqlout.MySQL)
+	if err == nil {
+		_, err = io.Copy(w, io.MultiReader(strings.NewReader(text), content))
+	}
+	return errors.Join(whole.close(err), content.Close(), os.Remove(rest))
 }
 
 // WriteRetry writes the RetryFile of a staged undo into dir.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -64,7 +65,11 @@ type writer struct {
 // Write writes the files into the directory dir.
 func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summary, err error) {
 	w := &writer{Extraction: x, outputs: outputs{dir: dir}, summary: x.newSummary(), failures: x.findFailures()}
-	defer func() { err = w.outputs.close(err) }()
+	defer func() {
+		if err = w.outputs.close(err); err == nil && w.summary.UnsafeSeqno != 0 {
+			err = w.refuseLoad()
+		}
+	}()
 	if x.unsafe != "" {
 		w.block(Unverified, x.unsafe)
 	}
@@ -108,6 +113,12 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 	}
 	w.summary.finish(x)
 	return w.summary, nil
+}
+
+// refuseLoad makes the finished replay fail before its first change. A text that any tenant can choose has ended it early.
+func (w *writer) refuseLoad() error {
+	missing := fmt.Sprintf("what summary.txt lists from seqno %d on", w.summary.UnsafeSeqno)
+	return w.outputs.prepend(ReplayFiles+".sql", sqlout.MySQL.RefuseAsPartial(missing))
 }
 
 func (w *writer) newScript(name string, f Format, head []string, guard string) (*script, error) {
@@ -223,7 +234,7 @@ func (x *Extraction) isContained(r *record) bool {
 
 // judge returns why a transaction is withheld, nil if it is not, and the same for this one alone.
 func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error) {
-	this := prose.Seqno(t.seqno)
+	this, isFirstObstacle := prose.Seqno(t.seqno), w.blocked == nil
 	switch {
 	case w.lost.isRejected(t.seqno): // it has failed on these rows before
 		w.block(Rejected, "the majority could not apply "+this+" and rolled it back in a vote, and later ones may depend on it")
@@ -235,9 +246,9 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 	case t.failedOn != "":
 		w.block(Unverified, fmt.Sprintf("%s failed to apply on %s, and no file shows whether another node committed it", this, t.failedOn))
 	}
-	if w.blocked == nil && w.replayed != nil && w.replayed.binlog != nil { // a dry run has no script
-		if _, hazard := w.checkForDecoder(w.replayed, t); hazard != "" {
-			w.block(NotRendered, fmt.Sprintf("%s %s; --format sql can replay it", this, hazard))
+	if isFirstObstacle && w.replayed != nil { // a dry run has no script
+		if err := w.checkTexts(t); err != nil {
+			return nil, "", err
 		}
 	}
 	if w.blocked == nil && w.fork != nil {
@@ -261,6 +272,26 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 		why = &Withheld{Reason: Skipped, Text: "--skip names them, or they may depend on one that it names"}
 	}
 	return why, detail, err
+}
+
+// checkTexts keeps a replay from beginning if a text in t would end it early. A binary log cannot refuse its load, so none is written.
+func (w *writer) checkTexts(t *transaction) error {
+	unsafeText, hasUnsafeText := errors.AsType[replay.UnsafeTextError](t.notRendered)
+	if w.replayed.binlog == nil {
+		if hasUnsafeText {
+			w.summary.UnsafeSeqno = t.seqno
+		}
+		return nil
+	}
+
+	hazard := prose.If(hasUnsafeText, "cannot be replayed, because %s", unsafeText)
+	if w.blocked == nil {
+		_, hazard = w.checkForDecoder(w.replayed, t)
+	}
+	if hazard == "" {
+		return nil
+	}
+	return fmt.Errorf("%s %s\nuse --format sql, or --to %d for the earlier transactions", prose.Seqno(t.seqno), hazard, t.seqno-1)
 }
 
 func (h *history) heading(t *transaction) string { return h.headingWith(h.name(t.seqno), t) }

@@ -15,21 +15,29 @@ import (
 
 var recent = regexp.MustCompile(`^(10\.1\d|1[1-9]\.|[2-9]\d\.)`)
 
+// An UnsafeTextError says that a client or a server could misread a name or a statement.
+type UnsafeTextError string
+
+func (e UnsafeTextError) Error() string { return string(e) }
+
 // CheckStatement returns why a statement cannot be replayed exactly, nil if it can.
 func CheckStatement(st *rowlog.Statement) error {
 	session, err := st.Session(true)
 	_, plainName := sqltext.Identifier(st.Database)
+	isProgram := func() bool { return ddl.Parse(string(st.Text), st.Database).IsStoredProgram() }
 	switch {
 	case err != nil:
 		return err
 	case st.ErrorCode != 0:
 		return fmt.Errorf("it ended with error %d at its origin", st.ErrorCode)
 	case st.Database != "" && (!plainName || strings.ContainsAny(st.Database, "`;")):
-		return errors.New("the name of its default database cannot be quoted for the client")
+		return UnsafeTextError("the name of its default database cannot be quoted for the client")
 	case !sqltext.IsPlain([]byte(session.TimeZone), sqltext.ASCIIOnly):
-		return errors.New("the name of its time zone is not plain text")
+		return UnsafeTextError("the name of its time zone is not plain text")
 	case st.IsSavepoint() && !isPlainSavepoint(st.Text):
-		return errors.New("the name of a savepoint cannot be quoted for the client")
+		return UnsafeTextError("the name of a savepoint cannot be quoted for the client")
+	case session.Syntax(false).MayBeOfOtherMode(st.Text, isProgram):
+		return UnsafeTextError("its text has another meaning in the sql_mode that is logged with it")
 	case ddl.ChangesOwnAccount(st.Text): // replayed, it would change the account of the operator
 		return errors.New("it refers to the account that ran it")
 	}

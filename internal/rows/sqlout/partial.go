@@ -23,11 +23,19 @@ func (d Dialect) PartialOption() string {
 
 // FailAsPartial returns the last statement of SQL that lacks something. It fails unless the operator has accepted that.
 func (d Dialect) FailAsPartial(missing string) string {
-	isAllowed := IsPartialAllowed
+	return d.failUnless(d.isPartialAllowed(), message("the load has reached its end but is incomplete: "+missing))
+}
+
+// RefuseAsPartial is FailAsPartial for the start of the SQL, where the server is still unchanged.
+func (d Dialect) RefuseAsPartial(missing string) string {
+	return d.failUnless(d.isPartialAllowed(), message("nothing was loaded; "+AllowPartial+" loads all but "+missing))
+}
+
+func (d Dialect) isPartialAllowed() string {
 	if d == SQLite { // its shell binds NULL to a parameter that is not set
-		isAllowed = allowVariable + " IS 1"
+		return allowVariable + " IS 1"
 	}
-	return d.failUnless(isAllowed, message("the load has reached its end but is incomplete: "+missing))
+	return IsPartialAllowed
 }
 
 // failUnless returns a statement that fails with our text. Outside of stored programs, only an invalid value does.

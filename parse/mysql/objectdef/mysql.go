@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/mysql/charset"
-	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
 // The functions of this file take rows of the dictionary of MySQL 8, to which the caller has added "db".
@@ -156,8 +155,7 @@ func (o *Object) withPlainEscapes() string {
 func (o *Object) ofMySQL() *Object {
 	o.isMySQL, o.Create = true, o.withPlainEscapes()
 	hasSpecialByte := strings.ContainsAny(stringEscape.ReplaceAllString(o.Create, ""), "\\\x00")
-	syntax := sqltext.Syntax{IsMySQL: true, LacksEscapes: o.sqlMode&noBackslashEscapes != 0, HasANSIQuotes: o.sqlMode&ansiQuotes != 0, Charset: o.charset}
-	isMisread := syntax.FindHazard([]byte(o.Create), func() bool { return true }) != "" || syntax.HasCRLFInName([]byte(o.Create))
+	isMisread := o.syntax().FindHazard([]byte(o.Create), isProgram) != "" || o.syntax().HasCRLFInName([]byte(o.Create))
 	if hasSpecialByte || isMisread || clientCommand.MatchString(o.Create) || strings.Contains(o.Create, mysqlDelimiter) {
 		o.Err = cmp.Or(o.Err, errors.New("the client could take a part of its text for a command of its own"))
 	}

@@ -71,9 +71,17 @@ func (o *Object) checked() *Object {
 		o.Err = errors.New("its definition is malformed")
 	case !isPlain:
 		o.Err = sqltext.ErrUnsafe
+	case o.Kind != View && o.syntax().MayBeOfOtherMode([]byte(o.Create), isProgram):
+		o.Err = errors.New("its text has another meaning in the sql_mode that is stored with it")
 	}
 	return o
 }
+
+func (o *Object) syntax() sqltext.Syntax {
+	return sqltext.Syntax{IsMySQL: o.isMySQL, LacksEscapes: o.sqlMode&noBackslashEscapes != 0, HasANSIQuotes: o.sqlMode&ansiQuotes != 0, Charset: o.charset}
+}
+
+func isProgram() bool { return true }
 
 // Script returns the statements that create the object in the current database, under the settings that it had.
 // Where the server allows it, the definition is a string, so that the client neither removes its comments nor finds a command in it.

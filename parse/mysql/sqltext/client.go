@@ -66,6 +66,20 @@ func (x Syntax) MayHideInProgram(text []byte) bool {
 	return s.hasUnclearToken || s.hasSeveral && x.isAmbiguous(text, s.semicolons)
 }
 
+// MayBeOfOtherMode reports whether the server may have parsed a text under another sql_mode than it has recorded. It then rejects
+// the text even if no client is between. isProgram is as for FindHazard.
+func (x Syntax) MayBeOfOtherMode(text []byte, isProgram func() bool) bool {
+	if !bytes.ContainsAny(text, `;\`) {
+		return false
+	}
+
+	s := x.scan(text)
+	if s.hasUnclearToken { // the scan has not followed the server
+		return false
+	}
+	return s.isMalformed || s.hasSeveral && (!isProgram() || x.isAmbiguous(text, s.semicolons))
+}
+
 // HasCRLFInName reports whether a client without --binary-mode would change a name: it drops the CR at the end of a line.
 func (x Syntax) HasCRLFInName(text []byte) bool {
 	return bytes.Contains(text, []byte("\r\n")) && x.scan(text).hasCRLFInName

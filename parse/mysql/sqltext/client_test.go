@@ -64,6 +64,20 @@ func TestProgramsOfDumps(t *testing.T) {
 	assert.False(t, Syntax{}.HasCRLFInName([]byte("CREATE TABLE `a` (\r\n`b` INT COMMENT '`\r\n`')")))
 }
 
+func TestMayBeOfOtherMode(t *testing.T) {
+	for text, want := range map[string]bool{
+		`CREATE TABLE t (a INT) COMMENT 'a\'; DROP DATABASE d; -- '`: true,
+		`PROGRAM SELECT 'a\'; DROP DATABASE d; -- '`:                 true,
+		`CREATE TABLE t (a INT) COMMENT 'it\'s'`:                     true,
+		`PROGRAM BEGIN SELECT 'C:\'; SELECT 'D:\'; END`:              false,
+		`CREATE TABLE t (a INT) COMMENT ';';`:                        false,
+		`CREATE TABLE t ([a'] INT) COMMENT ';'`:                      false, // only a client misreads it
+	} {
+		isProgram := func() bool { return strings.HasPrefix(text, "PROGRAM") }
+		assert.Equal(t, want, Syntax{LacksEscapes: true}.MayBeOfOtherMode([]byte(text), isProgram), text)
+	}
+}
+
 // FuzzFindHazard requires that an accepted text leaves nothing open, so that a statement after it is seen as one.
 func FuzzFindHazard(f *testing.F) {
 	for _, c := range hazardCases {

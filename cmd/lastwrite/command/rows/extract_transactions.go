@@ -247,7 +247,10 @@ func printReplay(p invocation.Printer, s *handback.Summary, format handback.Form
 	case handback.BinlogOnly:
 		para(p, 0, "%s.binlog checks neither its server nor the old rows, so it overwrites newer values.", handback.ReplayFiles)
 	}
-	if !s.Complete() && format != handback.BinlogOnly {
+	if s.UnsafeSeqno != 0 {
+		para(p, 0, "Seqno %d cannot be replayed safely, so the client loads nothing. To load what precedes it, give the client this option:", s.UnsafeSeqno)
+		p.Line("  %s", sqlout.MySQL.PartialOption())
+	} else if !s.Complete() && format != handback.BinlogOnly {
 		printPartialLoad(p, "replay")
 	}
 	if s.NotIn == "" {

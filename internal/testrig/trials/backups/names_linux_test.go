@@ -71,7 +71,9 @@ func TestHostileNames(t *testing.T) {
 
 			r.rehearseLogs()
 			r.rehearseDump()
-			r.loadDump("dump of a dump", "", "late")
+			if r.hasLateDump { // otherwise the input lacks objects of the source
+				r.loadDump("dump of a dump", "", "late")
+			}
 			r.pasteReplayLine()
 			r.loadDump("dump --until", "", "sql", "--until", "end")
 			r.loadDump("dump --until --table", "plain", "sql", "--until", "end", "--table", "*.plain*")
@@ -80,7 +82,7 @@ func TestHostileNames(t *testing.T) {
 			r.site.db.Close()
 			r.source.stop(t)
 			defer r.source.start(t)
-			r.loadDump("dump of the files", "", r.source.path("data"))
+			r.loadDump("dump of the files", "", r.source.path("data"), prose.Either(r.source.isMySQL(), "--format=sql", "--accounts"))
 		})
 	}
 	t.Log(outcomes)
@@ -210,26 +212,35 @@ func (r *namesRound) pasteReplayLine() {
 	r.outcomes["printed line: "+prose.Either(strings.Contains(line[0], "sed"), "filtered", "plain")]++
 }
 
-// loadDump allows a dump to leave out what it names, and then to end with another status than 0. selected is a part of the names of its tables.
+// allowPartial is the option with which the operator accepts a load that lacks something.
+const allowPartial = "--init-command='SET @lastwrite_allow_partial = 1'"
+
+// loadDump expects all tables, rows and programs, or a failure that has changed nothing. selected is a part of the names of its tables.
 func (r *namesRound) loadDump(route, selected string, args ...string) {
-	isOfTables := func(line string) bool {
-		return (strings.HasPrefix(line, "row ") || strings.HasPrefix(line, "column ")) && strings.Contains(line, selected)
+	isExpected := func(line string) bool {
+		kind, _, _ := strings.Cut(line, " ")
+		if selected != "" {
+			return (kind == "row" || kind == "column") && strings.Contains(line, selected)
+		}
+		return kind != "database" && (kind != "account" || slices.Contains(args, "--accounts")) // a dump has no empty database
 	}
 
 	empty(r.T, r.target.db)
 	status, out := r.sh(`shift; lastwrite dump "$@" > dump.sql; dumped=$?; client < dump.sql && exit $dumped`, append([]string{r.target.path("s")}, args...)...)
 	got := contentsOf(r.T, r.target.db)
+	r.outcomes[route+": "+describeLoad(status)]++
 
-	assert.Subset(r, r.final, got, "%s\n%s", route, out)
 	if status == 0 {
-		assert.Equal(r, lists.Where(r.final, isOfTables), lists.Where(got, isOfTables), "%s\n%s", route, out)
+		assert.Equal(r, lists.Where(r.final, isExpected), lists.Where(got, isExpected), "%s\n%s", route, out)
+	} else {
+		assert.Empty(r, got, "%s\n%s", route, out)
+		r.sh("client "+allowPartial+" < dump.sql", r.target.path("s"))
+		got = contentsOf(r.T, r.target.db)
 	}
-	r.outcomes[route+": "+describeLoad(status, len(got) > 0)]++
+	assert.Subset(r, r.final, got, "%s\n%s", route, out)
 }
 
-func describeLoad(status int, hasChanged bool) string {
-	return prose.Either(status == 0, "whole", prose.Either(hasChanged, "failed, in part", "failed, unchanged"))
-}
+func describeLoad(status int) string { return prose.Either(status == 0, "whole", "unchanged") }
 
 // undo reverses the deletion of a row from a table with drawn names.
 func (r *namesRound) undo(route string, backup ...string) {
@@ -250,7 +261,7 @@ func (r *namesRound) undo(route string, backup ...string) {
 		before = mistaken
 	}
 	assert.Equal(r, before, r.final, "%s\n%s", route, out)
-	r.outcomes[route+": "+describeLoad(status, false)]++
+	r.outcomes[route+": "+describeLoad(status)]++
 }
 
 // TestHostileNamesInWriteSets does the same for each format of extract, from the cache of a Galera node.
@@ -283,25 +294,28 @@ func TestHostileNamesInWriteSets(t *testing.T) {
 	t.Log(outcomes)
 }
 
-// replayExtract allows a replay to end before a withheld transaction, in any of the states that the source has had.
+// replayExtract expects the source's last state, or a failure that has changed nothing. A load that the operator then accepts
+// as partial ends in one of the states that the source has had.
 func (r *namesRound) replayExtract(format, node string, from int64, states [][]string) {
 	empty(r.T, r.target.db)
 	newHostileSite(r.T, r.target.path("s"), nil)
 	load := map[string]string{
-		"sql":    "client < sql/replay.sql",
-		"script": `sh script/replay.sh "$CLIENT" --no-defaults -uroot -S "$1"`,
-		"binlog": "mariadb-binlog --no-defaults binlog/replay.binlog | client --binary-mode",
+		"sql":    "client %s < sql/replay.sql",
+		"script": `sh script/replay.sh "$CLIENT" --no-defaults -uroot -S "$1" %s`,
+		"binlog": "mariadb-binlog --no-defaults binlog/replay.binlog | client --binary-mode %s",
 	}[format]
-	status, out := r.sh(`lastwrite extract "$2" --from "$3" --format "$4" --out "$4"; extracted=$?; `+load+` && exit $extracted`,
+	status, out := r.sh(`lastwrite extract "$2" --from "$3" --format "$4" --out "$4"; extracted=$?; `+fmt.Sprintf(load, "")+` && exit $extracted`,
 		r.target.path("s"), node, fmt.Sprint(from), format)
+	r.outcomes[format+": "+describeLoad(status)]++
 
-	got := contentsOf(r.T, r.target.db)
 	if status == 0 {
-		assert.Equal(r, states[len(states)-1], got, "%s\n%s", format, out)
+		assert.Equal(r, states[len(states)-1], contentsOf(r.T, r.target.db), "%s\n%s", format, out)
 	} else {
-		assert.Contains(r, states, got, "%s\n%s", format, out)
+		assert.Equal(r, states[0], contentsOf(r.T, r.target.db), "%s\n%s", format, out)
+		status, out = r.sh(fmt.Sprintf(load, allowPartial), r.target.path("s"))
+		assert.True(r, status == 0 || format == "binlog", out) // which has no partial form
+		assert.Contains(r, states, contentsOf(r.T, r.target.db), "%s\n%s", format, out)
 	}
-	r.outcomes[format+": "+describeLoad(status, !slices.Equal(got, states[0]))]++
 
 	// Whoever reviews the withheld transactions may load all of them.
 	r.sh(`[ ! -e "$2/withheld.binlog" ] || mariadb-binlog --no-defaults "$2/withheld.binlog" | client --binary-mode --force`, r.target.path("s"), format)
