@@ -48,7 +48,7 @@ type Summary struct {
 	IsKeptRunning bool `json:"-"`
 	// Confirmation is the statement that must precede replay.sql, "" if all its old rows can be checked.
 	Confirmation string `json:"-"`
-	// UnsafeSeqno is the transaction at which a name ends the replay, 0 if none does. The load then fails before its first change.
+	// UnsafeSeqno is the transaction that ends the replay because SQL cannot express it, 0 if none does. The load then fails before its first change.
 	UnsafeSeqno int64 `json:"-"`
 
 	targetNote   string // about the check of the server

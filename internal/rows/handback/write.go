@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -115,7 +114,7 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 	return w.summary, nil
 }
 
-// refuseLoad makes the finished replay fail before its first change. A text that any tenant can choose has ended it early.
+// refuseLoad makes the finished replay fail before its first change. Any tenant can choose a name or a statement that ends it early.
 func (w *writer) refuseLoad() error {
 	missing := fmt.Sprintf("what summary.txt lists from seqno %d on", w.summary.UnsafeSeqno)
 	return w.outputs.prepend(ReplayFiles+".sql", sqlout.MySQL.RefuseAsPartial(missing))
@@ -247,7 +246,7 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 		w.block(Unverified, fmt.Sprintf("%s failed to apply on %s, and no file shows whether another node committed it", this, t.failedOn))
 	}
 	if isFirstObstacle && w.replayed != nil { // a dry run has no script
-		if err := w.checkTexts(t); err != nil {
+		if err := w.checkReplayable(t); err != nil {
 			return nil, "", err
 		}
 	}
@@ -274,24 +273,23 @@ func (w *writer) judge(t *transaction) (why *Withheld, detail string, err error)
 	return why, detail, err
 }
 
-// checkTexts keeps a replay from beginning if a text in t would end it early. A binary log cannot refuse its load, so none is written.
-func (w *writer) checkTexts(t *transaction) error {
-	unsafeText, hasUnsafeText := errors.AsType[replay.UnsafeTextError](t.notRendered)
+// checkReplayable keeps a replay from beginning if it cannot pass t. A binary log cannot refuse its load, so none is written.
+func (w *writer) checkReplayable(t *transaction) error {
 	if w.replayed.binlog == nil {
-		if hasUnsafeText {
+		if t.notRendered != nil {
 			w.summary.UnsafeSeqno = t.seqno
 		}
 		return nil
 	}
 
-	hazard := prose.If(hasUnsafeText, "cannot be replayed, because %s", unsafeText)
+	obstacle := prose.If(t.notRendered != nil, "cannot be replayed exactly (%s)", t.notRendered)
 	if w.blocked == nil {
-		_, hazard = w.checkForDecoder(w.replayed, t)
+		_, obstacle = w.checkForDecoder(w.replayed, t)
 	}
-	if hazard == "" {
+	if obstacle == "" {
 		return nil
 	}
-	return fmt.Errorf("%s %s\nuse --format sql, or --to %d for the earlier transactions", prose.Seqno(t.seqno), hazard, t.seqno-1)
+	return fmt.Errorf("%s %s\nuse --format sql, or --to %d for the earlier transactions", prose.Seqno(t.seqno), obstacle, t.seqno-1)
 }
 
 func (h *history) heading(t *transaction) string { return h.headingWith(h.name(t.seqno), t) }

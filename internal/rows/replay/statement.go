@@ -15,11 +15,6 @@ import (
 
 var recent = regexp.MustCompile(`^(10\.1\d|1[1-9]\.|[2-9]\d\.)`)
 
-// An UnsafeTextError says that a client or a server could misread a name or a statement.
-type UnsafeTextError string
-
-func (e UnsafeTextError) Error() string { return string(e) }
-
 // CheckStatement returns why a statement cannot be replayed exactly, nil if it can.
 func CheckStatement(st *rowlog.Statement) error {
 	session, err := st.Session(true)
@@ -31,13 +26,13 @@ func CheckStatement(st *rowlog.Statement) error {
 	case st.ErrorCode != 0:
 		return fmt.Errorf("it ended with error %d at its origin", st.ErrorCode)
 	case st.Database != "" && (!plainName || strings.ContainsAny(st.Database, "`;")):
-		return UnsafeTextError("the name of its default database cannot be quoted for the client")
+		return errors.New("the name of its default database cannot be quoted for the client")
 	case !sqltext.IsPlain([]byte(session.TimeZone), sqltext.ASCIIOnly):
-		return UnsafeTextError("the name of its time zone is not plain text")
+		return errors.New("the name of its time zone is not plain text")
 	case st.IsSavepoint() && !isPlainSavepoint(st.Text):
-		return UnsafeTextError("the name of a savepoint cannot be quoted for the client")
+		return errors.New("the name of a savepoint cannot be quoted for the client")
 	case session.Syntax(false).MayBeOfOtherMode(st.Text, isProgram):
-		return UnsafeTextError("its text has another meaning in the sql_mode that is logged with it")
+		return errors.New("its text has another meaning in the sql_mode that is logged with it")
 	case ddl.ChangesOwnAccount(st.Text): // replayed, it would change the account of the operator
 		return errors.New("it refers to the account that ran it")
 	}
