@@ -206,12 +206,14 @@ var withoutRow = map[string]string{
 		precondition:IsMissing precondition:IsEmptied precondition:Exists staged_copy:requireStaged restore:preparations manticore.sh:require_client
 		galera_rows.sh:require_other_reading host_starts.sh:require_running live_nodes.sh:require_live_base pacemaker.sh:require_started_by_manager
 		restore.sh:check_old_server restore.sh:require_restore_stopped steps.sh:require_yes table.sh:check_member incus.sh:require_analyzed_package
-		galera_transfers.sh:require_lasting_quorum galera_transfers.sh:require_ist galera_transfers.sh:require_in_place galera_joiners.sh:require_serving_donor`,
+		galera_transfers.sh:require_lasting_quorum galera_transfers.sh:require_ist galera_transfers.sh:require_in_place galera_joiners.sh:require_serving_donor
+		later_options:requireCircularLog`,
 
 	"only the success of its programs lets it pass": `certificate:checkCertificateExpiry container_start:repeatQuery
 		container_target:editServices kubernetes:gone pacemaker:lines restore:confirmation shell:Patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
 
 	"it explains early why a later command would fail or wait": `galera_fallback.sh:require_saved_view galera_hosts.sh:require_donor
+		galera_programs.sh:require_galera_programs
 		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joinLoop work:leaveLoopIfExited`,
 
 	"it only skips a repetition, behind the guards of its step": "pending:pending pending:unlessDone",

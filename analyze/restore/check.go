@@ -51,7 +51,8 @@ func (r *restoreRun) checkHost(h restoreHost) recovery.Action {
 	} else {
 		enter.Code = shell.And(shell.Cmd(shell.FindServers), enter.Code)
 		guards = append([]recovery.Guard{enter, r.RequireRelease(server, shell.Cmd(server+" --version"))}, r.RequireOptions(h)...)
-		record = recordPaths(h)
+		guards = append(guards, r.requireCircularLog()...)
+		record = shell.And(recordPaths(h), r.recordBinlogDirectory())
 	}
 
 	guards = append(guards, r.RequireSpace()...)

@@ -65,7 +65,7 @@ func (h restoreHost) requireStopped() shell.Code { return h.StoppedGuard("").Tes
 func (r *restoreRun) clearOutside(h restoreHost) recovery.Action {
 	var outside shell.Code
 	if hasPrograms(h.Host) {
-		outside = moveOutsideFiles("$dir", "$OLD$dir")
+		outside = r.moveOutsideFiles("$dir", "$OLD$dir")
 	}
 	isEmptied := shell.Cmd(`{ [ ! -d "$DATA/mysql" ] || [ ! -e "$DATA/grastate.dat" ]; }`)
 	if h.Spared != "" {
@@ -73,16 +73,16 @@ func (r *restoreRun) clearOutside(h restoreHost) recovery.Action {
 	}
 	a := r.stage(h, recovery.MarkerChecked, recovery.MarkerEmptied, outOfOrder, isEmptied, outside, shell.Cmd(`ls -A "$DATA" > kept`))
 	if a.Restore != nil && hasPrograms(h.Host) {
-		a.Restore.MoveOutside = moveOutsideFiles("$1$dir", "$2$dir").Block()
+		a.Restore.MoveOutside = r.moveOutsideFiles("$1$dir", "$2$dir").Block()
 	}
 	return r.editing(a, h, prose.Either(hasPrograms(h.Host), "clear the other directories", "note what was kept"))
 }
 
 // moveOutsideFiles moves the server's files between the directories that from and to name for each $dir. It moves no other
 // file, because such a directory may be shared.
-func moveOutsideFiles(from, to string) shell.Code {
+func (r *restoreRun) moveOutsideFiles(from, to string) shell.Code {
 	dirs := []string{`"$STATE"`, `"${BINLOG%/*}"`, `"${INDEX%/*}"`}
-	var names []string
+	names := r.laterNames()
 	for _, f := range separableFiles {
 		dirs = append(dirs, `"$`+f.variable+`"`)
 		names = append(names, "-o "+f.names)

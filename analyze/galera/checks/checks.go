@@ -31,6 +31,9 @@ var NodeChecks = []check.Node[*state.Comparison, *state.Model]{
 	checkWsrepOn,
 	CheckRecoveryScript,
 	checkCertificate,
+	checkGaleraPackage,
+	checkStunnel,
+	checkArchivedLog,
 
 	checkMovedFiles,
 	checkFileOwners,

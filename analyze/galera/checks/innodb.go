@@ -67,15 +67,10 @@ func checkPosition(_ *state.Comparison, m *state.Model) (found check.Problems) {
 		if len(e.Doubts) > 0 && e.Doubts[0].At.File != "" {
 			evidence = append(m.At(e.Doubts[0].At, e.Doubts[0].Text), evidence...)
 		}
-		text := ""
-		if m.NewerLogFile() != "" {
-			text = " Its redo log is archived (innodb_log_archive), a format that this version of lastwrite does not read. Nothing is damaged: " +
-				"the server can read it."
-		}
 		p := check.New("LWG027", m.Name(), evidence,
-			"The position is %s. InnoDB's crash recovery cannot be reproduced: %s. %s%s",
-			m.Reach(), cmp.Or(strings.Join(why, ", "), "the reason is unknown"), boundSources(m), text)
-		if m.LacksLog() && m.NewerLogFile() == "" {
+			"The position is %s. InnoDB's crash recovery cannot be reproduced: %s. %s",
+			m.Reach(), cmp.Or(strings.Join(why, ", "), "the reason is unknown"), boundSources(m))
+		if m.LacksLog() {
 			p.Title = "The redo log is missing, so the exact position is unknown"
 		}
 		found = append(found, p)

@@ -1,8 +1,6 @@
 package ondisk
 
 import (
-	"path"
-	"regexp"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -10,39 +8,24 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
-// archivedLog matches the files of a redo log with innodb_log_archive=ON, since
-// MariaDB 13.0: each has the LSN in its name at which it begins
-// (https://mariadb.com/docs/server/server-usage/storage-engines/innodb/innodb-log-archiving).
-var archivedLog = regexp.MustCompile(`^ib_[0-9a-fA-F]{16}\.log$`)
-
-// NewerLogFile returns the newest file of an archived redo log that is in use, "" if the
-// node has none.
-func (m *Directory) NewerLogFile() string {
-	names := lists.Where(m.FilesIn(m.Layout.Redo), archivedLog.MatchString)
-	if len(names) == 0 || m.Has(m.RedoFile()) {
-		return ""
+// archivedLogs returns the names of the files of an archived redo log that a start can need, oldest first.
+// A server reads none of them if it has ib_logfile0 (MariaDB 13.0 storage/innobase/log/log0recv.cc recv_sys_t::find_checkpoint).
+func (m *Directory) archivedLogs() []string {
+	if m.Has(m.RedoFile()) {
+		return nil
 	}
-	return path.Join(m.Layout.Redo, slices.Max(names))
+	names := lists.Where(m.FilesIn(m.Layout.Redo), innodb.IsArchivedLog)
+	return names[max(0, len(names)-innodb.ArchivedLogsInUse):]
 }
 
-// allowForUnreadLog corrects a recovery of files whose redo log is archived or has a newer format: it is
-// there, and its server applies it. Only this program does not read it.
-func (m *Directory) allowForUnreadLog(r *innodb.Recovery) {
-	wasShutDown := m.State != nil && m.State.Seqno >= 0 && m.View == nil // as the provider left it
-	if slices.ContainsFunc(r.Damage, parse.Damage.IsNewer) {
-		r.Log.Clean = wasShutDown
-		return
-	}
+// HasArchivedLog reports whether the server ran with innodb_log_archive=ON.
+func (m *Directory) HasArchivedLog() bool { return len(m.archivedLogs()) > 0 }
 
-	file := m.NewerLogFile()
-	if file == "" || len(m.FilesIn(m.Layout.System)) == 0 {
-		return
+// allowForUnreadLog lets the provider's files tell whether a log is clean that only its server can follow:
+// one of a newer format, or an encrypted archive without its key.
+func (m *Directory) allowForUnreadLog(r *innodb.Recovery) {
+	lacksKey := r.Log.Format == innodb.FormatArchive && r.Log.Encrypted && !r.Log.Applied()
+	if lacksKey || slices.ContainsFunc(r.Damage, parse.Damage.IsNewer) {
+		r.Log.Clean = m.State != nil && m.State.Seqno >= 0 && m.View == nil
 	}
-	missing := func(x innodb.Reason) bool { return x.Cause == innodb.LogMissing }
-	if !slices.ContainsFunc(r.Reasons, missing) {
-		return
-	}
-	r.Reasons = append(slices.DeleteFunc(r.Reasons, missing), innodb.Reason{Cause: innodb.LogNotApplied, At: parse.Span{File: file}})
-	r.StartError, r.Bound = "", min(r.Bound, innodb.AtLeast)
-	r.Log.Clean = wasShutDown
 }

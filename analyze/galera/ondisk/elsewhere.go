@@ -59,7 +59,7 @@ func (l *Layout) OptionPlaces(fsys fs.FS) {
 	add(UndoLogs, s.UndoDirectory, s.UndoDirectory.V)
 	add(AriaLog, s.AriaLogDir, s.AriaLogDir.V)
 	add(DoubleWrite, s.DoublewriteDir, s.DoublewriteDir.V)
-	add(BinaryLogs, s.LogBin, path.Dir(s.LogBin.V))
+	add(BinaryLogs, s.BinlogDir(), s.BinlogDir().V)
 }
 
 // HostData is the data directory on the host.
@@ -157,7 +157,7 @@ func held(name string) Holding {
 		return ""
 	}
 	switch {
-	case strings.HasPrefix(base, "ib_logfile"), base == "#innodb_redo":
+	case strings.HasPrefix(base, "ib_logfile"), base == "#innodb_redo", innodb.IsArchivedLog(base):
 		return RedoLog
 	case strings.HasPrefix(base, "ibdata"):
 		return SystemTablespace

@@ -67,8 +67,7 @@ func readEngine(ctx context.Context, m *Reader) (*Engine, error) {
 		}
 	}
 	unsure := r.StartError != "" || r.Bound != innodb.Exact
-	withoutLog := len(f.Log) == 0 && m.NewerLogFile() == ""
-	if len(f.System) == 0 || withoutLog && unsure {
+	if len(f.System) == 0 || len(f.Log) == 0 && unsure {
 		without := f.Files
 		moved := m.addMoved(f, r.StartError)
 		if with, err := innodb.Recover(ctx, f.Files, o); len(moved) > 0 && err == nil && with.StartError == "" && !m.foreign(with) {
@@ -295,6 +294,9 @@ func (m *Reader) openEngine() (*engineFiles, error) {
 	errs = append(errs, m.addRedo(f, path.Join(m.Layout.Redo, "#innodb_redo")))
 	for n := 0; len(f.Log) == n && m.Has(path.Join(m.Layout.Redo, "ib_logfile"+strconv.Itoa(n))); n++ {
 		add(&f.Log, m.Layout.Redo, "ib_logfile"+strconv.Itoa(n))
+	}
+	for _, name := range m.archivedLogs() {
+		add(&f.Log, m.Layout.Redo, name)
 	}
 	return f, errors.Join(errs...)
 }

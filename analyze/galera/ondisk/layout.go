@@ -157,10 +157,7 @@ func (l *Layout) place(fsys fs.FS) {
 	move(&cache, s.Provider.BaseDir, l.Data)
 	move(&cache, s.Provider.GCacheDir, l.Data)
 	l.Cache = path.Join(cache, path.Base(cmp.Or(s.Provider.GCacheName.V, "galera.cache")))
-	if s.LogBin.Set && strings.Contains(s.LogBin.V, "/") {
-		dir := optionfile.Value[string]{Set: true, V: path.Dir(s.LogBin.V)}
-		move(&l.Binlog, dir, l.Data)
-	}
+	move(&l.Binlog, s.BinlogDir(), l.Data)
 	if s.LogBin.Set && s.LogBin.V != "" {
 		base := path.Base(s.LogBin.V)
 		l.Index = path.Join(l.Binlog, strings.TrimSuffix(base, path.Ext(base))+".index")

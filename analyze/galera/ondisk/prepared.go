@@ -96,7 +96,9 @@ func (m *Directory) startsWithoutBinlog(last innodb.LogPosition) bool {
 
 // isFormerBinlog reports whether the logs of an index may be left from before log_bin was moved, so that others decide.
 func (m *Directory) isFormerBinlog(index binlog.Index, isInUse bool, last innodb.LogPosition) bool {
-	if m.Layout.Server.LogBin.Set {
+	// Logs keep their names when binlog_directory is added, so those in the data directory look current.
+	isElsewhere := m.Layout.Server.BinlogDirectory.V != "" && m.Layout.Binlog == m.Data
+	if m.Layout.Server.LogBin.Set && !isElsewhere {
 		return false
 	}
 

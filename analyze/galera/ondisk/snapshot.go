@@ -3,7 +3,6 @@ package ondisk
 import (
 	"context"
 	"io/fs"
-	"path"
 	"slices"
 	"sync"
 
@@ -60,9 +59,6 @@ func (m *Reader) OpenSnapshot(ctx context.Context, keyFiles [][]byte) (snapshot,
 	if err != nil {
 		s.Close()
 		return snapshot{}, err
-	}
-	if file := m.NewerLogFile(); file != "" && s.Unrecovered != "" && s.System() != nil {
-		s.SetNewerFormat(path.Base(file))
 	}
 	return s, nil
 }

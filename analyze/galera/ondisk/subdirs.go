@@ -13,7 +13,7 @@ import (
 var (
 	directoryOptions = []string{
 		"tmpdir", "innodb_tmpdir", "slave_load_tmpdir", "replica_load_tmpdir", "secure_file_priv", "wsrep_data_home_dir", "aria_log_dir_path",
-		"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory", "innodb_temp_tablespaces_dir",
+		"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory", "innodb_temp_tablespaces_dir", "binlog_directory",
 	}
 	fileOptions = []string{"log_bin", "log_bin_index", "relay_log", "log_error", "slow_query_log_file", "general_log_file", "pid_file", "socket"}
 )

@@ -108,8 +108,10 @@ func pathOptions(l *ondisk.Layout) string {
 	line("innodb_data_home_dir", l.System)
 	line("innodb_log_group_home_dir", l.Redo)
 	line("innodb_undo_directory", l.Undo)
-	if l.Binlog != l.Data || l.Index != "" {
+	if l.Index != "" {
 		fmt.Fprintf(&b, "log_bin = /%s\n", path.Join(l.Binlog, strings.TrimSuffix(path.Base(l.Index), ".index")))
+	} else if l.Binlog != l.Data { // the log has its default name
+		fmt.Fprintf(&b, "log_bin\nbinlog_directory = /%s\n", l.Binlog)
 	}
 	if dir := path.Dir(l.Cache); dir != l.States && dir != l.Data {
 		fmt.Fprintf(&b, "wsrep_provider_options = \"gcache.dir = /%s\"\n", dir)

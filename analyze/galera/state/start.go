@@ -80,7 +80,7 @@ func (m *Model) mayAbort() bool {
 
 // hasLostLog reports whether the redo log of a crashed node is gone, and not just moved or in a place that was not provided.
 func (m *Model) hasLostLog() bool {
-	return m.LacksLog() && !m.forgets() && !m.Awaits() && m.NewerLogFile() == ""
+	return m.LacksLog() && !m.forgets() && !m.Awaits()
 }
 
 // changes are what a bootstrap does to files that tell about the past.

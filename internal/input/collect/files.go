@@ -15,7 +15,7 @@ import (
 // tableFile matches the files of storage engines, and error logs. They are nearly all of a data
 // directory, and extract reads none of them: transactions are in write-set caches and binary logs.
 var tableFile = regexp.MustCompile(`^(?:` +
-	`.*\.ibd|ibdata\d+|undo_?\d+|.*\.ibu|ib_logfile\d+|#ib_.*|.*\.ibt|ib_buffer_pool` + // InnoDB
+	`.*\.ibd|ibdata\d+|undo_?\d+|.*\.ibu|ib_logfile\d+|ib_[0-9a-f]{16}\.log|#ib_.*|.*\.ibt|ib_buffer_pool` + // InnoDB
 	`|.*\.(?:MA[DI]|MY[DI]|CSV|ARZ|sst)|aria_log\.\d+` + // Aria, MyISAM, CSV, Archive, MyRocks
 	`|.*\.\d+\.sp[a-z]+|.*\.ram` + // Manticore's disk and RAM chunks
 	`|.*\.err)$`)

@@ -61,6 +61,7 @@ rm -f "$HOST/unit" "$HOST/primary" # it restarts the unit
 [ "$(value safe_to_bootstrap)" = 1 ] && start`,
 		"mariadbd":          recoveringServer,
 		"galera_recovery":   `echo "--wsrep_start_position=$(cat "$HOST/innodb")"`,
+		"wsrep_sst_rsync":   "",
 		"my_print_defaults": `echo '--wsrep_cluster_address=gcomm://node1,node2:4567,[node3]?pc.wait_prim=no'`,
 		"bash":              `[ "$4" = 4567 ] && [ -e "$HOST/../$3/unit" ]`, // the probe of a peer's port
 		"mariadb": `[ "$(unit)" = active ] || { echo "ERROR 2002 (HY000): Can't connect to local server" >&2; exit 1; }

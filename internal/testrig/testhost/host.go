@@ -133,6 +133,15 @@ func (h *Host) WriteFiles(files map[string]string) error {
 	return writeFiles(h.Path("/"), files)
 }
 
+// Overlay copies the files of a directory of this machine over the root of the running host.
+func (h *Host) Overlay(ctx context.Context, dir string) error {
+	copying := exec.CommandContext(ctx, "cp", "-a", "--remove-destination", dir+"/.", h.Path("/")+"/")
+	if out, err := copying.CombinedOutput(); err != nil {
+		return fmt.Errorf("copy %s to %s: %w: %s", dir, h.Name, err, out)
+	}
+	return nil
+}
+
 func writeFiles(dir string, files map[string]string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {

@@ -59,6 +59,11 @@
 // the byte. What does not check is the end of the log: a server cannot tell
 // damage from it, and neither says nor notices that the log goes on.
 //
+//	MariaDB 13.0 with innodb_log_archive=ON: ib_LSN.log, by the LSN of offset 12288
+//	  0      u64 offsets of the records of checkpoints; if the first is 1, it
+//	         and the next three are the parameters of the key
+//	  12288  mini-transactions, which continue in the next file
+//
 //	MySQL, and MariaDB 10.2 to 10.7: ib_logfile0, ib_logfile1, or #ib_redoN
 //	  0      u32 number of the format, such as 0x50485953 "PHYS" of MariaDB
 //	         10.5; with the first bit: encrypted

@@ -123,7 +123,7 @@ func (r *recovery) look(i *image) {
 		}
 	case end != 0 && i.lsn > end:
 		r.reason(PageAhead, span)
-		if r.Log.Format == Format108 || r.Log.Format == Format11Encrypted { // older releases say it and go on
+		if slices.Contains([]Format{Format108, Format11Encrypted, FormatArchive}, r.Log.Format) { // older releases say it and go on
 			r.refuse(i.file, fmt.Sprintf("InnoDB: Page [page id: space=%d, page number=%d] log sequence number %d is in the future! Current system log sequence number %d.",
 				i.id.space, i.id.number, i.lsn, end))
 		}

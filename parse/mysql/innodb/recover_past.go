@@ -144,7 +144,7 @@ func (s *physScanner) sync(ctx context.Context, before uint64) (bool, error) {
 			skipped++
 			continue
 		}
-		if b[end] == s.ring.bit(s.lsn+uint64(end)) {
+		if s.isOfLap(b[end], s.lsn+uint64(end)) {
 			s.synced = s.lsn
 			return true, nil
 		}

@@ -96,7 +96,11 @@ func (r *recovery) openLog(ctx context.Context) (bool, error) {
 		return false, fmt.Errorf("read %s: %w", l.File, err)
 	}
 	if l.Encrypted && l.message != nil && damage == nil && r.options.LogKeys != nil {
-		if err := l.unlock(ctx, g, r.options.LogKeys()); err != nil {
+		unlock := l.unlock
+		if g.isLinear {
+			unlock = l.unlockArchive
+		}
+		if err := unlock(ctx, g, r.options.LogKeys()); err != nil {
 			return false, err
 		}
 	}
@@ -127,7 +131,7 @@ func (r *recovery) openLog(ctx context.Context) (bool, error) {
 		if !l.Clean {
 			r.reason(LogNotApplied, at)
 		}
-	case l.opaque() && l.version.framing != unframed:
+	case l.opaque() && (l.version.framing != unframed || g.isLinear):
 		r.reason(LogEncrypted, at)
 	default:
 		return true, nil

@@ -33,6 +33,7 @@ const (
 	Format105         Format = "MariaDB 10.5"       // to 10.7: physical records in blocks of 512 bytes
 	Format108         Format = "MariaDB 10.8"       // and later: physical records without blocks
 	Format11Encrypted Format = "MariaDB 11 encrypt" // late 10.11 and later, with innodb_encrypt_log=ON
+	FormatArchive     Format = "MariaDB 13 archive" // with innodb_log_archive=ON: ib_LSN.log, with the records of 10.8
 )
 
 // A framing is how mini-transactions are laid out in the files of a log.
@@ -141,11 +142,19 @@ const (
 )
 
 // readLog reads the headers of a redo log. The log is the files in the order
-// ib_logfile0, ib_logfile1, or the #ib_redo files.
+// ib_logfile0, ib_logfile1, the #ib_redo files, or those of an archive.
 func readLog(files []File) (l Log, g ring, problem *parse.Damage, message string, err error) {
-	if len(files) == 0 {
+	switch {
+	case len(files) == 0:
 		return l, g, nil, "", nil
+	case IsArchivedLog(files[0].Name):
+		return readArchive(files)
 	}
+	return readHeaders(files)
+}
+
+// readHeaders is readLog for the formats whose first file states them.
+func readHeaders(files []File) (l Log, g ring, problem *parse.Damage, message string, err error) {
 	f := files[0]
 	l = Log{File: f.Name, Files: len(files)}
 	if f.Size == 0 {

@@ -20,6 +20,9 @@ const (
 
 // beyond looks for records of this lap after the end of the log.
 func (s *physScanner) beyond(ctx context.Context) (bool, error) {
+	if s.mayHaveFormerLaps(s.lsn) {
+		return false, nil
+	}
 	_, offset, _ := s.locate(s.lsn)
 	border := s.lsn + writtenBlock - uint64(offset)%writtenBlock
 	old, attempts := 0, 0
@@ -49,7 +52,7 @@ func (s *physScanner) beyond(ctx context.Context) (bool, error) {
 		}
 		size := end + 1 + s.nonce + 4
 		switch {
-		case b[end] != s.ring.bit(s.lsn+uint64(end)):
+		case !s.isOfLap(b[end], s.lsn+uint64(end)):
 			old += size
 		case s.lsn+uint64(size) > border:
 			return true, nil

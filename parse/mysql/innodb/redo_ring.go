@@ -20,6 +20,8 @@ type ring struct {
 	extents []extent
 	length  uint64 // bytes of all
 	lsn     uint64 // LSN of the first byte of the first extent, some lap ago
+
+	isLinear bool // it is an archive, which has one lap and no sequence bit
 }
 
 func newRing(lsn uint64, extents ...extent) ring {
@@ -45,6 +47,9 @@ func (g ring) locate(lsn uint64) (f File, offset int64, left uint64) {
 // bit returns the sequence bit of an LSN (MariaDB
 // storage/innobase/include/log0log.h log_t::get_sequence_bit).
 func (g ring) bit(lsn uint64) byte { return byte((lsn-g.lsn)/g.length&1) ^ 1 }
+
+// isOfLap reports whether the end byte of a mini-transaction belongs to the lap of its LSN.
+func (g ring) isOfLap(end byte, lsn uint64) bool { return g.isLinear || end == g.bit(lsn) }
 
 // A beginning is an extent that begins at an LSN of its own.
 type beginning struct {
@@ -92,7 +97,11 @@ type window struct {
 // newWindow returns a window in front of lsn. buf is its memory, of
 // windowLength bytes.
 func newWindow(g ring, lsn uint64, buf []byte) *window {
-	return &window{ring: g, buf: buf, lsn: lsn, limit: lsn + g.length}
+	w := &window{ring: g, buf: buf, lsn: lsn, limit: lsn + g.length}
+	if g.isLinear {
+		w.limit = max(lsn, g.lsn+g.length)
+	}
+	return w
 }
 
 func windowLength(g ring) uint64 { return min(windowSize, g.length) }

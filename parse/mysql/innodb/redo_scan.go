@@ -98,6 +98,10 @@ func (s *physScanner) next() (m *mtr, ok bool, err error) {
 }
 
 func (s *physScanner) cut() bool {
+	if s.isLinear && s.lsn+uint64(len(s.bytes())) == s.limit { // the next file may be missing
+		_, needsMore := mtrEnd(s.bytes())
+		return needsMore || s.why == StopShape
+	}
 	b := s.bytes()
 	_, _, left := s.locate(s.lsn)
 	if uint64(len(b)) <= left {
@@ -115,7 +119,7 @@ func (s *physScanner) judge(b []byte, end int) Stop {
 		return StopZero
 	case end < 0:
 		return StopShape
-	case b[end] != s.sequenceBit(s.lsn+uint64(end)):
+	case !s.isLinear && b[end] != s.sequenceBit(s.lsn+uint64(end)):
 		return StopSequence
 	case !s.sumHolds(b, end):
 		return StopSum

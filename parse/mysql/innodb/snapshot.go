@@ -65,7 +65,7 @@ func OpenSnapshot(ctx context.Context, files Files, o Options, isPrepared bool) 
 		s.Unrecovered = r.whyUnrecovered()
 		s.NeedsKey = s.Unrecovered != "" && r.Log.opaque() && r.Log.message != nil
 		if i := slices.IndexFunc(r.Damage, func(d parse.Damage) bool { return d.Kind == parse.NewVersion }); i >= 0 {
-			s.SetNewerFormat(r.Damage[i].File)
+			s.setNewerFormat(r.Damage[i].File)
 		}
 	}
 	switch {
@@ -111,8 +111,8 @@ func (r *recovery) snapshotWithoutSystem(ctx context.Context) (*Snapshot, error)
 	return s, err
 }
 
-// SetNewerFormat records that the log is not applied because a later release wrote this file of it.
-func (s *Snapshot) SetNewerFormat(file string) {
+// setNewerFormat records that the log is not applied because a later release wrote this file of it.
+func (s *Snapshot) setNewerFormat(file string) {
 	s.NewerFormat = true
 	s.Unrecovered = fmt.Sprintf("the format of the redo log (%s) is too new for this version of lastwrite, which does not mean that it is damaged", file)
 }

@@ -39,6 +39,7 @@ func (p parameters) list(key string) (values []string) {
 func ParseView(database, name string, file []byte) *Object {
 	p := parseParameters(file)
 	o := &Object{Kind: View, Database: database, Name: name, charset: p["client_cs_name"], collation: p["connection_cl_name"]}
+	o.path = ownPath(escapes.Replace(p["sql_path"]))
 	algorithm := map[string]string{"0": "UNDEFINED", "1": "MERGE", "2": "TEMPTABLE"}[p["algorithm"]]
 	security := map[string]string{"0": "INVOKER", "1": "DEFINER", "2": "DEFINER"}[p["suid"]]
 	check := map[string]string{"1": " WITH LOCAL CHECK OPTION", "2": " WITH CASCADED CHECK OPTION"}[p["with_check_option"]]
@@ -57,12 +58,16 @@ func ParseTriggers(database, table string, file []byte) (triggers []*Object, err
 	modes := strings.Fields(p["sql_modes"])
 	charsets := p.list("client_cs_names")
 	collations := p.list("connection_cl_names")
+	paths := p.list("sql_path")
 	if len(statements) == 0 || min(len(modes), len(charsets), len(collations)) < len(statements) {
 		return nil, errors.New("its .TRG file is damaged")
 	}
 	for i, statement := range statements {
 		o := &Object{Kind: Trigger, Database: database, Name: triggerName(statement), Table: table, Create: statement, charset: charsets[i], collation: collations[i]}
 		o.sqlMode, o.Err = strconv.ParseUint(modes[i], 10, 64)
+		if i < len(paths) {
+			o.path = ownPath(paths[i])
+		}
 		triggers = append(triggers, o.checked())
 	}
 	return triggers, nil

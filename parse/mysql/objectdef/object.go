@@ -33,6 +33,7 @@ type Object struct {
 	sqlMode            uint64
 	charset, collation string
 	timeZone           string
+	path               string // the databases in which it looks for routines, "" for its own
 	isMySQL            bool
 	perNode            string // a part of Create that differs between healthy nodes
 }
@@ -55,7 +56,7 @@ func (o *Object) Class() string {
 
 // Comparable returns a text that is the same on all healthy nodes of a cluster.
 func (o *Object) Comparable() string {
-	return fmt.Sprint(strings.Replace(o.Create, o.perNode, "", 1), o.sqlMode)
+	return fmt.Sprint(strings.Replace(o.Create, o.perNode, "", 1), o.sqlMode) + o.path
 }
 
 var word = regexp.MustCompile(`^\w+$`)
@@ -84,8 +85,19 @@ func (o *Object) syntax() sqltext.Syntax {
 func isProgram() bool { return true }
 
 // Script returns the statements that create the object in the current database, under the settings that it had.
-// Where the server allows it, the definition is a string, so that the client neither removes its comments nor finds a command in it.
 func (o *Object) Script() string {
+	if o.path == "" { // releases before MariaDB 12.3 have no such variable
+		return o.creation()
+	}
+	path := sqltext.AppendText(nil, []byte(o.path), sqltext.Unicode)
+	return fmt.Sprintf("SET @path = @@path;\nSET PATH %s;\n%sSET PATH @path;\n", path, o.creation())
+}
+
+// ownPath returns the value of SET PATH that MariaDB 12.3 stores with an object, "" for the default (MariaDB/server sql/sql_path.cc Sql_path::print).
+func ownPath(stored string) string { return clause(stored != "CURRENT_SCHEMA", stored) }
+
+// creation has the definition as a string where the server allows it, so that the client neither removes its comments nor finds a command in it.
+func (o *Object) creation() string {
 	script := fmt.Sprintf("SET @statement = _binary %s;\n", sqltext.AppendText(nil, []byte(o.Create), sqltext.Unicode))
 	settings := fmt.Sprintf("character_set_client = '%s', collation_connection = '%s'", o.charset, o.collation)
 	if o.timeZone != "" {

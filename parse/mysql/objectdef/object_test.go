@@ -32,6 +32,24 @@ func TestFiles(t *testing.T) {
 	assert.Error(t, list[1].Err, "it is no trigger")
 }
 
+// The values are as MariaDB 12.3.3 stores them.
+func TestPath(t *testing.T) {
+	const set, reset = "SET @path = @@path;\nSET PATH '`lib`';\n", "SET PATH @path;\n"
+	list, err := objectdef.ParseTriggers("d", "t", []byte(triggers+"sql_path='`lib`' 'CURRENT_SCHEMA'\n"))
+	require.NoError(t, err)
+
+	for _, o := range []*objectdef.Object{
+		list[0], objectdef.ParseView("d", "v", []byte(view+"sql_path=`lib`\n")), objectdef.RoutineOf(objectdef.Row{"path": "`lib`"}),
+	} {
+		assert.True(t, strings.HasPrefix(o.Script(), set) && strings.HasSuffix(o.Script(), reset), o.Script())
+		assert.Contains(t, o.Comparable(), "`lib`")
+	}
+
+	usual, older := objectdef.ParseView("d", "v", []byte(view+"sql_path=CURRENT_SCHEMA\n")), objectdef.ParseView("d", "v", []byte(view))
+	assert.Equal(t, older.Script(), usual.Script(), "it loads into every release")
+	assert.Equal(t, older.Comparable(), usual.Comparable())
+}
+
 // FuzzFiles: no file adds a line to the script.
 func FuzzFiles(f *testing.F) {
 	f.Add([]byte(view))

@@ -48,6 +48,7 @@ func clause(isPresent bool, text string) string {
 // RoutineOf returns the procedure, function or package of a row of mysql.proc (sql/sp.cc show_create_sp).
 func RoutineOf(r Row) *Object {
 	o := r.object(Kind(strings.ToLower(r["type"])))
+	o.path = ownPath(r["path"])
 	isPackage := strings.HasPrefix(r["type"], "PACKAGE")
 	returns := " RETURNS "
 	if o.sqlMode&oracleMode != 0 {

@@ -37,10 +37,16 @@ func nodeOptions(h *testhost.Host, peers []string) string {
 		galeraOptions, h.Name, h.Address, strings.Join(peers, ","))
 }
 
-// form takes files of this machine as options: option files (*.cnf) and drop-ins for the unit (*.conf).
+// form takes files of this machine as options: option files (*.cnf), drop-ins for the unit (*.conf), and directories
+// whose files replace those of the root file system, such as another build of the server.
 func (g galera) form(ctx context.Context, _ int, options []string) error {
 	extraFiles := map[string]string{}
+	var overlays []string
 	for _, name := range options {
+		if info, err := os.Stat(name); err == nil && info.IsDir() {
+			overlays = append(overlays, name)
+			continue
+		}
 		content, err := os.ReadFile(name)
 		if err != nil {
 			return err
@@ -56,6 +62,11 @@ func (g galera) form(ctx context.Context, _ int, options []string) error {
 		addresses = append(addresses, h.Address)
 	}
 	err := testhost.Each(g.Hosts(), func(h *testhost.Host) error {
+		for _, dir := range overlays {
+			if err := h.Overlay(ctx, dir); err != nil {
+				return err
+			}
+		}
 		files := map[string]string{galeraOptionFile: nodeOptions(h, addresses)}
 		maps.Copy(files, extraFiles)
 		if err := h.WriteFiles(files); err != nil {
