@@ -20,7 +20,7 @@ type Server struct {
 	LogTC       Value[string] `option:"log_tc"` // log_tc, the file of the transaction coordinator
 
 	// BinlogDirectory is as the option has it. Read it with BinlogDir.
-	BinlogDirectory Value[string] `option:"binlog_directory" json:",omitzero"`
+	BinlogDirectory Value[string] `option:"binlog_directory" json:",omitempty"`
 
 	WsrepOn            Value[bool] `option:"wsrep_on"`
 	ClusterAddress     Value[ClusterAddress]
