@@ -17,6 +17,8 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/galera"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
+	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
 
 // Recognises takes the state files of Galera, lines of a server's log, and the
@@ -222,6 +224,11 @@ var dataDirectoryNames = []string{
 	"sst_in_progress", ".sst", "backup-my.cnf",
 }
 
+// hasOtherRedoLog reports whether a listing has the log of MySQL 8.0.30, or an archived one.
+func (r *remnant) hasOtherRedoLog() bool {
+	return r.Has("#innodb_redo") || slices.ContainsFunc(r.Listing.Files, func(f listing.File) bool { return innodb.IsArchivedLog(f.Name) })
+}
+
 // judgeNames says what missing and empty files mean.
 func (r *remnant) judgeNames() {
 	switch {
@@ -232,7 +239,7 @@ func (r *remnant) judgeNames() {
 	case r.Lacks("ibdata1"), r.Empty("ibdata1"):
 		r.add("LWG046", "ibdata1", "missing or empty", "The system tablespace ibdata1 is missing or empty. "+
 			"InnoDB does not start without it, or creates a new, empty one. Check innodb_data_home_dir.")
-	case r.Lacks("ib_logfile0") && !r.Has("#innodb_redo"), r.Empty("ib_logfile0"):
+	case r.Lacks("ib_logfile0") && !r.hasOtherRedoLog(), r.Empty("ib_logfile0"):
 		r.add("LWG025", "ib_logfile0", "missing or empty", "The redo log ib_logfile0 is missing or empty. "+
 			"After a crash it contains the latest transactions. Check innodb_log_group_home_dir, and look for another copy.")
 	case r.Lacks("mysql"):

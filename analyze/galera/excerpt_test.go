@@ -147,12 +147,13 @@ func TestPastedDataDirectory(t *testing.T) {
 	for listing, want := range map[string]string{
 		"grastate.dat\n" + rest: "",
 		"galera.cache\n" + rest: "LWG010",
-		"grastate.dat\n" + strings.ReplaceAll(rest, "ibdata1\n", ""):              "LWG046",
-		"grastate.dat\n" + strings.ReplaceAll(rest, "ib_logfile0\n", ""):          "LWG025",
-		"grastate.dat\n" + strings.ReplaceAll(rest, "sys\n", "sst_in_progress\n"): "LWG005",
-		"-rw-rw---- 1 mysql mysql 0 Mar  1 04:05 grastate.dat\n" + rest:           "LWG013",
-		"grastate.dat\nib_logfile0\n":                                             "", // the list may go on
-		"sys\nmysql\ngrastate.dat\nib_logfile0\ngalera.cache\n":                   "", // so may one in the order of time
+		"grastate.dat\n" + strings.ReplaceAll(rest, "ibdata1\n", ""):                          "LWG046",
+		"grastate.dat\n" + strings.ReplaceAll(rest, "ib_logfile0\n", ""):                      "LWG025",
+		"grastate.dat\n" + strings.ReplaceAll(rest, "sys\n", "sst_in_progress\n"):             "LWG005",
+		"-rw-rw---- 1 mysql mysql 0 Mar  1 04:05 grastate.dat\n" + rest:                       "LWG013",
+		"grastate.dat\n" + strings.ReplaceAll(rest, "ib_logfile0", "ib_0000000000003000.log"): "",
+		"grastate.dat\nib_logfile0\n":                                                         "", // the list may go on
+		"sys\nmysql\ngrastate.dat\nib_logfile0\ngalera.cache\n":                               "", // so may one in the order of time
 	} {
 		result, err := pipeline.Run(context.Background(), []analyze.Source{text(listing)}, []analyze.System{galera.System{}}, analyze.Options{})
 		require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 	"github.com/lastwrite/lastwrite/report/script"
 )
 
@@ -81,6 +82,6 @@ func Tells(name string) bool {
 	base := path.Base(name)
 	_, left := recovery.LeftOut(base)
 	left = left || recovery.IsLeftover(base)
-	log := slices.Contains([]string{".err", ".log"}, path.Ext(base))
+	log := slices.Contains([]string{".err", ".log"}, path.Ext(base)) && !innodb.IsArchivedLog(base)
 	return !left && !log && strings.TrimSpace(base) == base && !strings.ContainsFunc(base, unicode.IsControl)
 }
