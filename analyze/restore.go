@@ -28,7 +28,7 @@ type BackupSet struct {
 	Transactions uint64     `json:"transactions,omitempty"`
 	Reaches      prose.Text `json:"reaches,omitempty" redact:"keep"` // the time and position of the last one
 	Seqno        uint64     `json:"seqno,omitempty"`                 // of the last one that has a seqno, 0 if none has
-	// Decoding is PlainDecoding or FilteredDecoding. It is "" without logs, and in a bundle whose logs were not checked for that.
+	// Decoding selects a recovery.DecoderFilter. It is "" without logs, and in a bundle whose logs were not checked for that.
 	Decoding string `json:"decoding,omitempty" redact:"keep"`
 	// StopGTIDs replaces Stop for .ibb logs, in which the decoder cannot stop at an offset. It has the last one of each replayed domain.
 	StopGTIDs string `json:"stop_gtids,omitempty" redact:"keep"`

@@ -5,8 +5,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/steps/shell"
-	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // Line builds a command line. The format is this program's own text; every
@@ -61,8 +59,3 @@ func SQL(format string, values ...string) string {
 }
 
 func Commandf(format string, values ...any) shell.Code { return shell.Cmd(Line(format, values...)) }
-
-// TableCommentFilter returns the command that makes the output of mariadb-binlog or mysqlbinlog safe from line breaks in names.
-func TableCommentFilter() string {
-	return "LC_ALL=C sed -e " + strings.Join(lists.Map(rowlog.TableCommentFilter, Quote), " -e ")
-}

@@ -43,11 +43,19 @@ func (r *restoreRun) prepare() recovery.Action {
 
 // filterReason returns a further sentence if the decoded logs are filtered.
 func (r *restoreRun) filterReason() string {
-	switch {
-	case len(r.logs) == 0, r.Set.Decoding == analyze.PlainDecoding:
+	const (
+		brokenName = ". A table's name has a line break, so sed deletes the comments in which it would run as SQL"
+		fragments  = ". The logs have fragmented row events, so sed repeats the table maps that mariadb-binlog omits. Without them, the server skips rows"
+	)
+	switch decoding := r.Set.Decoding; {
+	case len(r.logs) == 0, decoding == analyze.PlainDecoding:
 		return ""
-	case r.Set.Decoding == analyze.FilteredDecoding:
-		return ". A table's name has a line break, so sed deletes the comments in which it would run as SQL"
+	case decoding == analyze.FilteredDecoding:
+		return brokenName
+	case decoding == recovery.MappedDecoding:
+		return fragments
+	case decoding == recovery.FilteredAndMappedDecoding:
+		return brokenName + fragments
 	}
 	return ". The bundle does not show whether a logged statement hides another one: plan again from the backups and logs themselves"
 }
@@ -179,7 +187,7 @@ func (r *restoreRun) decodeLogs() []shell.Code {
 	parts[len(parts)-1] += prose.Either(isPlain, " >> replay.sql", " > logs.sql")
 	code := []shell.Code{shell.Filled(parts...)}
 	if !isPlain {
-		code = append(code, shell.Cmd(recovery.TableCommentFilter(), "logs.sql >> replay.sql && rm logs.sql"))
+		code = append(code, shell.Filled(append(recovery.DecoderFilter(r.Set.Decoding), "logs.sql >> replay.sql && rm logs.sql")...))
 	}
 
 	code = append(code, recovery.Commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)))

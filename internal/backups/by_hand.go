@@ -25,21 +25,13 @@ func (p *Point) isOfMariaDB() bool {
 // ReplayCommand returns the command line that applies the logs of the point, once they are unpacked. It needs a transaction.
 func (p *Point) ReplayCommand() string {
 	binlogs := recovery.Words(lists.Map(p.Replay.Logs, func(l *logs.Log) string { return l.Path }))
-	decoder, client := "mysqlbinlog", "mysql"
+	decoder, client := "mysqlbinlog", "mysql --skip-comments" // the server refuses a comment within CREATE TABLE ... SELECT (measured with 9.6)
 	if p.isOfMariaDB() {
 		decoder, client = "mariadb-binlog", "mariadb"
 	}
-	filter := prose.If(p.Replay.Filtered != nil, " | %s", recovery.TableCommentFilter())
+	filter := strings.Join(recovery.DecoderFilter(p.Replay.Decoding()), " ")
+	filter = prose.If(filter != "", " | %s", filter)
 	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s%s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, binlogs, filter, client)
-}
-
-// FilterNote warns of a table whose name would run as SQL in a replay by hand, and is "" if there is none.
-func (p *Point) FilterNote() string {
-	if p.Replay.Filtered == nil {
-		return ""
-	}
-	return "the logs change " + logs.DescribeObject(*p.Replay.Filtered) + ", whose name has a line break. lastwrite restore replays it safely, " +
-		"but in a plain pipe from mariadb-binlog or mysqlbinlog it runs as SQL"
 }
 
 // LoadOfDirectory says how a running server gets to a point whose dump has its own files for each table.

@@ -209,9 +209,7 @@ func (f *Folder) NamesInLogs() (names []analyze.Name) {
 		gaps := lists.Map(s.Periods, func(p Period) *logs.Gap { return p.Gap })
 		if s.Point != nil {
 			gaps = append(gaps, s.Point.Gap)
-		}
-		if s.Point != nil && s.Point.Replay.Filtered != nil {
-			names = append(names, logs.NamesOf(*s.Point.Replay.Filtered)...)
+			names = append(names, s.Point.Replay.FilteredNames()...)
 		}
 		for _, g := range lists.Where(gaps, func(g *logs.Gap) bool { return g != nil }) {
 			names = append(names, g.Names...)

@@ -168,7 +168,7 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 	}
 	r.EndsInOpenLog = p.Replay.EndsInOpenLog
 	if len(p.Replay.Logs) > 0 {
-		r.Decoding = prose.Either(p.Replay.Filtered != nil, analyze.FilteredDecoding, analyze.PlainDecoding)
+		r.Decoding = p.Replay.Decoding()
 	}
 	r.Logs = lists.Map(p.Replay.Logs, func(l *logs.Log) analyze.KeptFile { return locateFile(l.Entry, l.Compressions) })
 	if b := p.Backup; b.Kind == Dump {

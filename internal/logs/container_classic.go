@@ -8,7 +8,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A classic is a file of consecutive events, as all releases of MariaDB and MySQL write by default. It may be compressed.
@@ -71,8 +70,8 @@ func (c *classic) scan(content io.Reader, size int64, d depth, visit func(*binlo
 
 	var o binlog.Options
 	switch d {
-	case statementBodies:
-		o.KeepsWhole = rowlog.NeedsWholeEvent
+	case noBodies, statementBodies:
+		o.KeepsWhole = d.keepsWhole
 	case allBodies:
 		o.Piece, o.Each = 256<<10, func(piece []byte) {
 			// The reader has compared the length with the rest of the file, so this is no more than it is about to read.

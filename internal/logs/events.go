@@ -59,7 +59,7 @@ func (l *Log) readEvents(ctx context.Context, start, end int64, v EventVisitor) 
 	}
 
 	r := &eventReading{tracker: l.newTracker(), from: start, to: end, visitor: v}
-	s, err := l.container.events(ctx, allBodies, r.add)
+	s, err := l.events(ctx, allBodies, r.add)
 	if err := cmp.Or(err, r.err); err != nil {
 		return err
 	}

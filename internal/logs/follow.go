@@ -193,7 +193,7 @@ func (f *follower) add(l *Log, x Transaction) bool {
 
 	r := &f.seen
 	if f.decoder != nil {
-		r.Filtered = f.decoder.Filtered
+		r.Filters = f.decoder.Filters
 	}
 	if len(r.Logs) == 0 {
 		r.Start = x.Start

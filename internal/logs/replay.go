@@ -9,8 +9,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
-	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // A Replay is the transactions in archived binary logs that follow a backup.
@@ -25,8 +25,8 @@ type Replay struct {
 	WithoutSeqno uint64 // transactions after that one: the logs have no seqnos for schema changes
 	Unlogged     uint64 // seqnos up to Seqno that are no transaction in the logs
 
-	Filtered      *ddl.Place // see rowlog.DecoderCheck
-	FirstTime     time.Time  // of the first transaction
+	Filters       rowlog.Filters
+	FirstTime     time.Time // of the first transaction
 	Last          Transaction
 	Databases     []DatabaseChange
 	announced     uint64 // seqnos that a load of lastwrite is still to leave out of the log

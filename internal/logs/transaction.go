@@ -43,7 +43,7 @@ func (l *Log) walkWith(ctx context.Context, d depth, see func(*binlog.Event), vi
 
 	t := l.newTracker()
 	isStopped := false
-	s, err := l.container.events(ctx, d, func(e *binlog.Event) bool {
+	s, err := l.events(ctx, d, func(e *binlog.Event) bool {
 		see(e)
 		isStopped = t.add(e) && !visit(t.end.last)
 		return !isStopped

@@ -39,6 +39,7 @@ trial.undo = $(rig)/trials/dump -run WhileApplicationsWrite -busy 18
 trial.dump-crashes = $(in_root) ./internal/rows/dump -run 'TestCrashes|TestDiffTables' -crashes 20 -rows 1000000
 trial.second-restore = $(rig)/trials/backups -run TestSecondRestore -second-restore
 trial.names = $(rig)/trials/backups -run HostileNames -names 30
+trial.packed = $(rig)/trials/backups -run PackedEvents -names 8
 trial.backups = $(in_root) $(rig)/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs)
 
 # differential.md

@@ -108,6 +108,9 @@ type eventScanner struct {
 	tables []uint64
 	added  []AddedColumn
 
+	stored   binlog.Event
+	unpacker binlog.Unpacker
+
 	other   bool // it met an event that neither changes rows nor frames or annotates them
 	defines bool // it met a CREATE statement
 	ended   bool // the last rows event ends its statement
@@ -122,7 +125,7 @@ const rowsHead = binlog.HeaderSize + 8
 func (s *eventScanner) reset() {
 	s.head, s.skip, s.broken, s.time, s.tables = s.head[:0], 0, false, 0, s.tables[:0]
 	s.other, s.ended, s.defines = false, false, false
-	s.added = nil
+	s.added, s.unpacker = nil, binlog.Unpacker{}
 }
 
 // hasRowsOnly reports whether the data so far is complete row changes and nothing else.
@@ -145,14 +148,23 @@ func (s *eventScanner) feed(a *Activity, b []byte) {
 		if s.broken = length < binlog.HeaderSize || !binlog.Type(s.head[4]).Known(); s.broken {
 			return
 		}
-		kind, needed := binlog.Type(s.head[4]), int64(rowsHead)
-		if kind == binlog.TableMapType || kind == binlog.QueryType {
+		needed := int64(rowsHead)
+		switch binlog.Type(s.head[4]) {
+		case binlog.TableMapType, binlog.QueryType:
 			needed = tableMapHead
+		case binlog.PartialRowsType:
+			needed, s.ended = binlog.HeaderSize+binlog.FragmentStart, false // until its last fragment
 		}
 		if !fill(int(min(length, needed))) {
 			return
 		}
-		s.event(a, kind, s.head[binlog.HeaderSize:], length <= needed)
+
+		s.stored = binlog.Split(s.head)
+		s.stored.Omitted = length - int64(len(s.head))
+		s.unpacker.Add(&s.stored, func(e *binlog.Event) bool {
+			s.event(a, e.Type, e.Body, e.Whole())
+			return true
+		})
 		s.time = max(s.time, binary.LittleEndian.Uint32(s.head))
 		s.skip, s.head = length-int64(len(s.head)), s.head[:0]
 	}

@@ -117,7 +117,7 @@ func (v *Verifier) describeSource(ctx context.Context, newest *report.RestorePoi
 // seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.
 func seriesNotes(f *backups.Folder) (notes []report.Note) {
 	for _, s := range lists.Where(f.Series, func(s *backups.Series) bool { return s.Point != nil }) {
-		for _, text := range append([]string{s.Point.Junction(), s.Point.FilterNote()}, s.Changes.Notes...) {
+		for _, text := range slices.Concat([]string{s.Point.Junction()}, s.Point.Replay.FilterNotes(), s.Changes.Notes) {
 			if text != "" {
 				notes = append(notes, report.Note{Severity: analyze.Info, Path: f.List.Paths[s.Point.Backup.Argument].Path, Text: text})
 			}

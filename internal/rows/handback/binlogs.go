@@ -91,18 +91,19 @@ func (h *history) readBinlogs(ctx context.Context, from int64) error {
 
 // groupsIn returns the complete groups of a log, and whether the next log continues it.
 func (h *history) groupsIn(ctx context.Context, f *file) (groups []group, rotated bool, err error) {
-	r := binlog.NewReader(io.NewSectionReader(f.r, 0, f.size), f.label, f.size, binlog.Options{})
+	r := binlog.NewReader(io.NewSectionReader(f.r, 0, f.size), f.label, f.size, binlog.Options{KeepsWhole: binlog.IsPacked})
 	var g binlog.Grouper
-	for r.Next() && ctx.Err() == nil {
-		rotated = r.Event.Type == binlog.RotateType
-		if !g.Add(&r.Event) {
-			continue
+	add := func(e *binlog.Event) bool {
+		if rotated = e.Type == binlog.RotateType; g.Add(e) {
+			x := &g.Current
+			events := part{file: f, Offset: x.Start, Length: x.End - x.Start, checksums: r.Checksum == binlog.CRC32}
+			groups = append(groups, group{part: events, xid: int64(x.XID), alone: x.IsStatement, serverID: x.ServerID})
 		}
-
-		// The seqno of a compressed transaction is inside it. As a group without one, it stays a gap.
-		x := &g.Current
-		events := part{file: f, Offset: x.Start, Length: x.End - x.Start, checksums: r.Checksum == binlog.CRC32}
-		groups = append(groups, group{part: events, xid: int64(x.XID), alone: x.IsStatement, serverID: x.ServerID})
+		return true
+	}
+	var unpacker binlog.Unpacker
+	for r.Next() && ctx.Err() == nil {
+		unpacker.Add(&r.Event, add)
 	}
 
 	switch {

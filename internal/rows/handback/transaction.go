@@ -2,6 +2,7 @@ package handback
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -89,12 +90,13 @@ type decoder struct {
 	hasRows  bool          // it met a rows event
 	known    map[string]*tableMap
 	byID     map[uint64]*tableMap
-	event    binlog.Event
-	location part // of event
+	stored   binlog.Event
+	unpacker binlog.Unpacker
+	place    place // of the event that is being visited
 }
 
 func newDecoder() *decoder {
-	return &decoder{known: map[string]*tableMap{}, byID: map[uint64]*tableMap{}}
+	return &decoder{known: map[string]*tableMap{}, byID: map[uint64]*tableMap{}, unpacker: binlog.Unpacker{KeepsWhole: binlog.AllTypes}}
 }
 
 // outputFormat returns the format of the server that wrote the events read so far.
@@ -109,28 +111,53 @@ func (d *decoder) outputFormat() rowlog.Format {
 // comes with its table map. The event is valid during the call.
 func (d *decoder) events(t *transaction, visit func(e *binlog.Event, table *tableMap) error) error {
 	clear(d.byID)
+	var failure error
+	show := func(e *binlog.Event) bool {
+		table, framing, err := d.follow(e)
+		if failure = err; err == nil && !framing {
+			failure = visit(e, table)
+		}
+		return failure == nil
+	}
 	for _, p := range t.parts {
-		for at, end := p.Offset, p.Offset+p.Length; at < end; {
-			length, err := d.read(&p, at, end)
-			if err != nil {
-				return err
-			}
-			d.location = p
-			d.location.Extent = galera.Extent{Offset: at, Length: length}
-			at += length
-			table, framing, err := d.follow(&d.event)
-			if err == nil && !framing {
-				err = visit(&d.event, table)
-			}
-			if err != nil {
-				return err
-			}
+		if err := cmp.Or(d.walk(p, show), failure); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// read reads the event at an offset into d.event.
+// walk shows all events of a part to visit, until that returns false.
+func (d *decoder) walk(p part, visit func(*binlog.Event) bool) error {
+	defer d.unpacker.End(func(*binlog.Event) bool { return true }) // after an error, the next walk must not continue this one
+
+	at, end := p.Offset, p.Offset+p.Length
+	d.place = place{}
+	show := func(e *binlog.Event) bool {
+		index := 0
+		if d.place.file != nil && d.place.Offset == e.Offset {
+			index = d.place.index + 1
+		}
+		d.place = place{p, index}
+		d.place.Extent = galera.Extent{Offset: e.Offset, Length: at - e.Offset}
+		return visit(e)
+	}
+
+	for at < end {
+		length, err := d.read(&p, at, end)
+		if err != nil {
+			return err
+		}
+		d.stored.Offset, d.stored.Length = at, length
+		if at += length; !d.unpacker.Add(&d.stored, show) {
+			return nil
+		}
+	}
+	d.unpacker.End(show)
+	return nil
+}
+
+// read reads the event at an offset into d.stored.
 func (d *decoder) read(p *part, at, end int64) (length int64, err error) {
 	b, err := p.file.bytes(at, binlog.HeaderSize)
 	if err != nil {
@@ -143,10 +170,10 @@ func (d *decoder) read(p *part, at, end int64) (length int64, err error) {
 		return 0, err
 	}
 	describes := binlog.Type(b[4]) == binlog.FormatDescriptionType
-	if d.event, err = rowlog.Parse(b, p.checksums && !describes); err != nil || !describes {
+	if d.stored, err = rowlog.Parse(b, p.checksums && !describes); err != nil || !describes {
 		return length, err
 	}
-	format, checksums, err := rowlog.ParseFormat(&d.event)
+	format, checksums, err := rowlog.ParseFormat(&d.stored)
 	if p.checksums = checksums; d.format.Version == "" {
 		d.format = format
 	}

@@ -117,6 +117,22 @@ func TestAGTIDThatALaterLogRepeatsIsRefused(t *testing.T) {
 	assert.Contains(t, runCommand(t, 3, "undo", w.dir, "--at", "0-1-4", "--out", out), "several transactions")
 }
 
+// The server logs a call of a function that writes in this form, whatever the statement was. The text shows no table.
+func TestALaterCallOfAFunctionWithholdsEarlierRows(t *testing.T) {
+	t.Parallel()
+	w := newLogWriter(t)
+	w.deleteNote(1, "before the call")
+	w.begin(2, 0)
+	w.add(binlog.QueryType, rowlog.NewStatement("SELECT `other`.`f`()", 0, 0).Body)
+	w.add(binlog.XIDType, littleEndian(2, 8))
+	w.deleteNote(3, "after the call")
+	w.rotate()
+
+	out := filepath.Join(t.TempDir(), "out")
+	assert.Regexp(t, `(?s)WITHHELD: 1 row.*statement without row events`, runCommand(t, 1, "undo", w.dir, "--at", "0-1-1", "--out", out))
+	assert.Contains(t, undo(t, 0, w.dir, "0-1-3", "0-1-3").script, fmt.Sprintf("%x", "after the call"))
+}
+
 // The undo is longer than the window through which it reads its events.
 func TestTheGuardAgainstASecondLoadNamesARestoredRow(t *testing.T) {
 	t.Parallel()

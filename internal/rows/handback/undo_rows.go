@@ -21,7 +21,7 @@ const (
 
 // A rowsEvent locates a rows event.
 type rowsEvent struct {
-	part
+	place
 	table     *tableMap
 	statement string // the start of the statement, "" if that is not logged
 }
@@ -36,6 +36,8 @@ type reversal struct {
 	explained  map[ddl.Name]bool // whose keys its events or known foreign keys account for
 
 	events        []rowsEvent
+	rereader      rereader
+	event         *binlog.Event // that is being reversed
 	heading, name string        // of t
 	started       []*replay.SQL // the scripts that have the heading
 
@@ -140,7 +142,7 @@ func (r *reversal) findRowsEvents(t *transaction) (obstacle string, err error) {
 		case rowlog.Annotation(e) != nil:
 			statement = replay.Shorten(rowlog.Annotation(e))
 		case m != nil:
-			r.events = append(r.events, rowsEvent{r.decoder.location, m, statement})
+			r.events = append(r.events, rowsEvent{r.decoder.place, m, statement})
 		case e.Type == binlog.QueryType:
 			s, _ := rowlog.ParseStatement(e) // inspect has parsed it
 			if control, _ := s.Control(); control == rowlog.RollbackToSavepoint {
@@ -153,14 +155,12 @@ func (r *reversal) findRowsEvents(t *transaction) (obstacle string, err error) {
 }
 
 func (r *reversal) reverseEvent(at rowsEvent) error {
-	end := at.Offset + at.Length
-	if err := at.file.readBackward(at.Offset, end); err != nil {
+	e, err := r.rereader.event(r.decoder, at.place)
+	if err != nil {
 		return err
 	}
-	if _, err := r.decoder.read(&at.part, at.Offset, end); err != nil {
-		return err
-	}
-	e, m := &r.decoder.event, at.table
+	m := at.table
+	r.event = e
 	table := r.lost.claimTable(r.schema, m, r.t.seqno) // it also sets m.rendered
 	r.explained[m.folded] = true
 	if table.Definition != nil && table.Definition.IsSequence { // its numbers stay used
@@ -349,7 +349,7 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 
 	if rows.Operation == rowlog.Delete { // one INSERT has them all
 		batch.Flush()
-		sql.Rows(table, &at.table.event, new(rows.Inverse(&r.decoder.event, lists.Map(changes, func(c reversedRow) rowlog.Change { return c.Change }))))
+		sql.Rows(table, &at.table.event, new(rows.Inverse(r.event, lists.Map(changes, func(c reversedRow) rowlog.Change { return c.Change }))))
 		return
 	}
 
@@ -365,7 +365,7 @@ func (r *reversal) write(sql *replay.SQL, at rowsEvent, rows *rowlog.Rows, chang
 		if c.byColumn != nil {
 			batch.Reverse(c.byColumn)
 		} else {
-			batch.Change(table, &at.table.event, new(rows.Inverse(&r.decoder.event, []rowlog.Change{c.Change})), children)
+			batch.Change(table, &at.table.event, new(rows.Inverse(r.event, []rowlog.Change{c.Change})), children)
 		}
 	}
 }

@@ -124,9 +124,6 @@ func (s *spool) Event(e *binlog.Event, g *logs.EventGroup) error {
 	case binlog.IncidentType:
 		s.addGap(g.End, "the server has logged that changes are missing")
 		return nil
-	case binlog.PayloadType:
-		s.current.gap = "it is compressed (binlog_transaction_compression)"
-		return nil
 	case binlog.QueryType:
 		statement, _ := rowlog.ParseStatement(e) // follow reports a malformed one
 		control, _ := statement.Control()

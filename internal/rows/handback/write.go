@@ -385,7 +385,7 @@ func (w *writer) checkForDecoder(out *script, t *transaction) (after rowlog.Deco
 		}
 		return nil
 	})
-	if after.Filtered != nil {
+	if after.BrokenName != nil {
 		hazard = cmp.Or(hazard, "opens a table whose name has a line break and would run as SQL")
 	}
 	return after, hazard

@@ -109,8 +109,6 @@ func (r *laterReader) Event(e *binlog.Event, g *logs.EventGroup) error {
 			r.addStatement(&st)
 		}
 		r.context = rowlog.Context{}
-	case e.Type == binlog.PayloadType:
-		return &logs.LogError{Text: "a compressed transaction follows"}
 	case e.Unread() != "":
 		return &logs.LogError{Text: "a later transaction has " + e.Unread()}
 	default:

@@ -65,7 +65,7 @@ func (f *laterWriteFinder) Event(e *binlog.Event, g *logs.EventGroup) error {
 	case f.schema.mistake.isSelected[g.Start]:
 		f.hasBegun = true
 	case !f.hasBegun:
-	case !ok, e.Type == binlog.PayloadType, e.Type == binlog.IncidentType, e.Unread() != "":
+	case !ok, e.Type == binlog.IncidentType, e.Unread() != "":
 		f.reader.AddUnread("changes that cannot be read")
 	case m != nil:
 		f.recordRows(e, m, g)

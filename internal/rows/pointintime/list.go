@@ -121,8 +121,6 @@ func (l *lister) Event(e *binlog.Event, g *logs.EventGroup) error {
 	case !isInPeriod:
 	case e.Type == binlog.IncidentType:
 		l.gap("the server has logged that changes are missing after " + g.End.String())
-	case e.Type == binlog.PayloadType:
-		l.reader.AddUnread("compressed transaction, not read")
 	case e.Unread() != "":
 		l.reader.Add(e, nil)
 		l.unread = e.Unread()

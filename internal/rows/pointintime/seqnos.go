@@ -67,7 +67,7 @@ func (*cachedLocator) Describe(rowlog.Format) {}
 func (l *cachedLocator) Event(e *binlog.Event, _ *logs.EventGroup) error {
 	if m, _ := l.maps.follow(e); m != nil { // a malformed event leaves its transaction unmatched
 		l.reader.Add(e, m.TableMap)
-	} else if e.Type != binlog.PayloadType {
+	} else {
 		l.reader.Add(e, nil)
 	}
 	return nil

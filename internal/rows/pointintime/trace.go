@@ -126,8 +126,6 @@ func (t *tracer) Event(e *binlog.Event, g *logs.EventGroup) error {
 		t.prepared[t.xaID] = g.Start
 	case e.Type == binlog.IncidentType:
 		t.breakAll("the server has logged that changes are missing, after the transaction")
-	case e.Type == binlog.PayloadType:
-		t.breakAll("it may have been changed by a compressed transaction (binlog_transaction_compression)")
 	case e.Unread() != "":
 		t.hasUnread = true
 		t.breakAll("it may have been changed by " + e.Unread())

@@ -25,6 +25,10 @@
 // The type after format descriptions, 164, says that MariaDB encrypted what
 // follows; nothing after it can be read.
 //
+// Two types wrap other events: 172 is a fragment of a rows event of MariaDB, and
+// 40 a compressed transaction of MySQL. A Reader shows them as they are stored,
+// and an Unpacker the events within them.
+//
 // The package never hands out text of statements or content of rows: only
 // what kind of statement it is, databases, tables, and numbers.
 package binlog

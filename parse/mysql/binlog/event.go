@@ -63,6 +63,9 @@ type Event struct {
 	Body    []byte        // between header and checksum. That from a reader is valid until its next event
 	Omitted int64         // the number of bytes at the end of the body that a reader has not kept
 	Wrong   *parse.Damage // its checksum; only with Options.Lenient, else the walk ends there
+
+	IsJoined bool   // an Unpacker has made it of fragments
+	fault    string // why an Unpacker has not unpacked it
 }
 
 // Split returns the event in b, which has at least HeaderSize bytes and no checksum.

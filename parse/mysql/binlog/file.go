@@ -54,6 +54,9 @@ type Settings struct {
 // damage are found. The error is about reading, never about content; what was
 // read until then is returned with it.
 func Read(r io.Reader, at io.ReaderAt, name string, size int64, s Settings) (*File, error) {
+	if s.WantXID != nil && s.KeepsWhole == nil { // a compressed transaction has its XID inside
+		s.KeepsWhole = IsPacked
+	}
 	reader := NewReader(r, name, size, s.Options)
 	f := &File{Name: name, Size: size}
 	f.Walk = walk(reader, s, true)
@@ -84,6 +87,17 @@ func (f *File) islands(at io.ReaderAt, checksum Checksum, s Settings) error {
 func walk(r *Reader, s Settings, good bool) Walk {
 	w := Walk{Types: map[Type]int64{}, XIDs: map[uint64]bool{}, Open: -1}
 	g := Grouper{AcceptsMissingGTID: true}
+	var unpacker Unpacker
+	noteXID := func(e *Event) bool {
+		if xid, ok := ParseXID(e); ok {
+			w.XIDCount, w.LastXID = w.XIDCount+1, xid
+			if s.WantXID != nil && s.WantXID(xid) {
+				w.XIDs[xid] = true
+			}
+		}
+		return true
+	}
+
 	for r.Next() {
 		e := &r.Event
 		if w.Events == 0 {
@@ -91,12 +105,7 @@ func walk(r *Reader, s Settings, good bool) Walk {
 		}
 		w.Events++
 		w.Types[e.Type]++
-		if xid, ok := ParseXID(e); ok {
-			w.XIDCount, w.LastXID = w.XIDCount+1, xid
-			if s.WantXID != nil && s.WantXID(xid) {
-				w.XIDs[xid] = true
-			}
-		}
+		unpacker.Add(e, noteXID)
 		if name, ok := ParseBinlogCheckpoint(e); ok {
 			w.Checkpoint = name
 		}

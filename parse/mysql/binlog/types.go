@@ -82,13 +82,15 @@ func (t Type) String() string {
 
 // Unread describes an event that may change data in a way that no package here decodes. It is "" for all others.
 // A server skips an unknown event only if that has FlagIgnorable (MariaDB/server sql/log_event.cc Log_event::read_log_event).
-func (h *Header) Unread() string {
-	switch t := h.Type; {
-	case t == PartialRowsType:
-		return "fragments of a large row event (Partial_rows)"
+func (e *Event) Unread() string {
+	switch t := e.Type; {
+	case e.fault != "":
+		return e.fault
+	case t == PartialRowsType, t == PayloadType: // it has not passed an Unpacker
+		return "an event of the type " + t.String()
 	case t == MissingPartType:
 		return "events that are stored in a missing or damaged earlier log"
-	case h.Flags&FlagIgnorable != 0:
+	case e.Flags&FlagIgnorable != 0:
 	case !t.Known():
 		return "an event of the unknown " + t.String()
 	case t >= 6 && t <= 8, t == 10, t == 12, t >= 20 && t <= 22: // LOAD DATA before MySQL 5.0, and rows before 5.1.16

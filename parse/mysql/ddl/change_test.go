@@ -68,6 +68,8 @@ func TestMark(t *testing.T) {
 		`UPDATE t SET a = 'c:\' WHERE b`: "", `UPDATE t SET a = 'it\'s WHERE b'`: "UPDATE ALL", `UPDATE t SET a = '\' WHERE b -- '`: "",
 		"UPDATE t AS x SET x.limit = @where": "UPDATE ALL", "UPDATE t SET a = 1. WHERE b": "", "UPDATE t PARTITION (p) SET a = 1": "",
 		"DELETE IGNORE FROM t": "DELETE ALL", "ALTER TABLE t DROP PARTITION p": "DROP", "DROP VIEW v": "",
+		"WITH c AS (SELECT a FROM u WHERE b LIMIT 1) UPDATE t SET a = (SELECT a FROM c)": "UPDATE ALL", "WITH c AS (SELECT 1) UPDATE t SET a = 1 WHERE b": "",
+		"WITH RECURSIVE c AS (SELECT a FROM u WHERE b) DELETE FROM t": "DELETE ALL", "WITH c AS (SELECT 1) DELETE FROM t WHERE a IN (SELECT * FROM c)": "",
 	} {
 		assert.Equal(t, want, ddl.Mark(text), text)
 	}

@@ -4,26 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"math"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/parse/compression"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/charset"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
-
-// mariadb-binlog and mysqlbinlog print statements as they are, and the names of a table map unescaped in a comment of one line
-// (MariaDB/server sql/log_event_client.cc and mysql/mysql-server sql/log_event.cc, Table_map_log_event::print).
-// Each line of an annotated query gets a comment mark of its own.
-const (
-	tableCommentStart = "Table_map: `"
-	tableCommentEnd   = " mapped to number "
-)
-
-// TableCommentFilter is the script for sed, in parts, that deletes those comments with all their lines.
-var TableCommentFilter = []string{"/^#[0-9].*" + tableCommentStart + "/{:a", "/" + tableCommentEnd + "/d; N; ba", "}"}
 
 // An Obstacle is an event that the server's decoder and client would not apply as the server did.
 type Obstacle struct {
@@ -31,23 +18,32 @@ type Obstacle struct {
 	Object ddl.Place // that it changes; zero if that is not known
 }
 
-// A DecoderCheck finds the obstacles in the events of one run of the decoder.
+// Filters are those that the output of the decoder needs. Each has the first table that needs it, or is nil.
+type Filters struct {
+	BrokenName *ddl.Place // TableCommentFilter: the name has a line break
+	Fragmented *ddl.Place // TableMapFilter: ordinary rows follow fragments in one statement
+}
+
+// A DecoderCheck finds the obstacles in the events of one run of the decoder. It takes them from a binlog.Unpacker.
 type DecoderCheck struct {
 	IsMySQL bool
-	// Filtered is the first table whose name has a line break, nil if there is none. The output is then safe only after TableCommentFilter.
-	Filtered *ddl.Place
+	Filters
 
-	mimicsComment bool // the filter would delete a part of a statement
-	table         binlog.TableMap
-	status        []byte // of the last statement, which has these settings
-	syntax        sqltext.Syntax
-	timeZone      string
+	mimicsComment   bool // TableCommentFilter would delete a part of a statement
+	mimicsFragments bool // TableMapFilter would misread a statement or a name
+	hasUnclearMap   bool // it would not find the end of a table map of this transaction
+	lacksMaps       bool // the server has forgotten them, after fragments
+
+	tables   map[uint64]binlog.TableMap // by their IDs
+	status   []byte                     // of the last statement, which has these settings
+	syntax   sqltext.Syntax
+	timeZone string
 }
 
 // NeedsWholeEvent reports whether the check needs more than the start of a body.
 func NeedsWholeEvent(t binlog.Type) bool {
 	switch t {
-	case binlog.QueryType, binlog.QueryCompressedType, binlog.ExecuteLoadQueryType, binlog.TableMapType, binlog.PayloadType, binlog.UserVarType:
+	case binlog.QueryType, binlog.QueryCompressedType, binlog.ExecuteLoadQueryType, binlog.TableMapType, binlog.UserVarType:
 		return true
 	}
 	return false
@@ -63,32 +59,52 @@ func (c *DecoderCheck) Check(e *binlog.Event) *Obstacle {
 	case binlog.UserVarType:
 		v, _ := parseVariable(&cursor{b: e.Body}) // the decoder reports a malformed one
 		return c.checkName(v.Name, "a user variable", ddl.Place{})
-	case binlog.PayloadType:
-		return c.checkPayload(e)
+	case binlog.GTIDType:
+		c.hasUnclearMap = false
 	}
 
-	// The decoder skips what it does not know. That of MariaDB 12.3.3 knows fragments, but loses the rows between two of them.
-	if unread := e.Unread(); unread != "" {
-		o := &Obstacle{Event: unread}
-		if e.Type == binlog.PartialRowsType {
-			o.Object = ddl.Place{Database: c.table.Database, Object: c.table.Table}
-		}
-		return o
+	if unread := e.Unread(); unread != "" { // the decoder skips what it does not know
+		return &Obstacle{Event: unread}
+	}
+	if e.IsRows() || e.Type >= binlog.FirstCompressedRowsType && e.Type <= binlog.LastCompressedRowsType {
+		return c.checkRows(e)
 	}
 	return nil
 }
 
 func (c *DecoderCheck) checkTableMap(e *binlog.Event) *Obstacle {
-	c.table, _ = binlog.ParseTableMap(e) // the decoder reports a malformed one
-	if !strings.Contains(c.table.Database, "\n") && !strings.Contains(c.table.Table, "\n") {
+	m, _ := binlog.ParseTableMap(e) // the decoder reports a malformed one
+	c.lacksMaps, c.hasUnclearMap = false, c.hasUnclearMap || resemblesFragment(e)
+	if c.tables == nil || len(c.tables) == maxNamedTables {
+		c.tables = map[uint64]binlog.TableMap{}
+	}
+	c.tables[TableID(e)] = m
+	if !strings.Contains(m.Database, "\n") && !strings.Contains(m.Table, "\n") {
 		return nil
 	}
 
-	table := ddl.Place{Database: c.table.Database, Object: c.table.Table}
-	if c.mimicsComment || strings.Contains(c.table.Database+"`.`"+c.table.Table, tableCommentEnd) {
+	table := ddl.Place{Database: m.Database, Object: m.Table}
+	if c.mimicsComment || strings.Contains(m.Database+"`.`"+m.Table, tableCommentEnd) {
 		return &Obstacle{"rows of a table whose name has a line break, and would run as SQL", table}
 	}
-	c.Filtered = cmp.Or(c.Filtered, &table)
+	c.BrokenName = cmp.Or(c.BrokenName, &table)
+	return nil
+}
+
+// maxNamedTables bounds the names that are kept for messages.
+const maxNamedTables = 4096
+
+func (c *DecoderCheck) checkRows(e *binlog.Event) *Obstacle {
+	if c.lacksMaps = c.lacksMaps || e.IsJoined; e.IsJoined || !c.lacksMaps {
+		return nil
+	}
+
+	m := c.tables[TableID(e)]
+	table := ddl.Place{Database: m.Database, Object: m.Table}
+	if c.mimicsFragments || c.hasUnclearMap { // the filter would change a statement, or repeat half a map
+		return &Obstacle{"rows after fragments (Partial_rows), which mariadb-binlog loses, and which no filter can restore in these logs", table}
+	}
+	c.Fragmented = cmp.Or(c.Fragmented, &table)
 	return nil
 }
 
@@ -104,7 +120,7 @@ func (c *DecoderCheck) checkQuery(e binlog.Event) *Obstacle {
 		return o
 	}
 	c.adoptSession(&s)
-	if strings.ContainsAny(c.timeZone, `'\`) {
+	if strings.ContainsAny(c.timeZone, "'\\\n") {
 		return &Obstacle{Event: "a time zone whose name would run as SQL"}
 	}
 
@@ -144,46 +160,16 @@ func (c *DecoderCheck) checkName(name, kind string, object ddl.Place) *Obstacle 
 	return nil
 }
 
-func mayEndName(r rune) bool { return r == '\\' || r == '`' || r >= 0x80 }
+func mayEndName(r rune) bool { return r == '\\' || r == '`' || r == '\n' || r >= 0x80 }
 
+// checkMimicry notes a text that a filter would take for the decoder's own. It is a hazard once that filter is needed.
 func (c *DecoderCheck) checkMimicry(text []byte) sqltext.Hazard {
-	if !bytes.Contains(text, []byte(tableCommentStart[:len(tableCommentStart)-1])) {
-		return ""
-	}
-	if c.mimicsComment = true; c.Filtered != nil {
+	isComment, isFragment := mimicsTableComment(text), mimicsFragments(text)
+	c.mimicsComment, c.mimicsFragments = c.mimicsComment || isComment, c.mimicsFragments || isFragment
+	if isComment && c.BrokenName != nil || isFragment && c.Fragmented != nil {
 		return "the text of a comment of the decoder"
 	}
 	return ""
-}
-
-// checkPayload checks the events of a compressed transaction. Its header is fields of a type, a length and a value, up to the type 0
-// (mysql/mysql-server libs/mysql/binlog/event/codecs/binary.cpp Transaction_payload::decode). The events have no checksums.
-func (c *DecoderCheck) checkPayload(e *binlog.Event) *Obstacle {
-	header := cursor{b: e.Body}
-	for header.count() != 0 {
-		header.take(header.count())
-	}
-
-	unreadable := &Obstacle{Event: "a compressed transaction that cannot be read"}
-	content, err := compression.RemoveFrom(header.b)
-	if err != nil {
-		return unreadable
-	}
-
-	events := binlog.NewReader(content, "", math.MaxUint32, binlog.Options{Offset: 1, KeepsWhole: NeedsWholeEvent})
-	for events.Next() {
-		inner := &events.Event
-		if inner.Type == binlog.PayloadType {
-			return unreadable
-		}
-		if o := c.Check(inner); o != nil {
-			return o
-		}
-	}
-	if events.Damage != nil || events.Err() != nil {
-		return unreadable
-	}
-	return nil
 }
 
 // Syntax returns the rules by which a client reads the statements of the session.

@@ -3,16 +3,13 @@ package rowlog
 import (
 	"bytes"
 	"encoding/binary"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 )
@@ -30,13 +27,6 @@ func queryOf(collation uint16, database, text string) *binlog.Event {
 	return &binlog.Event{Type: binlog.QueryType, Body: slices.Concat(fixed, status, []byte(database), []byte{0}, []byte(text))}
 }
 
-func payloadOf(t testing.TB, inner *binlog.Event) *binlog.Event {
-	packer, err := zstd.NewWriter(nil)
-	require.NoError(t, err)
-	content := append(inner.AppendHeader(nil, uint32(binlog.HeaderSize+len(inner.Body)), 0), inner.Body...)
-	return &binlog.Event{Type: binlog.PayloadType, Body: packer.EncodeAll(content, []byte{2, 1, 0, 0})}
-}
-
 func TestDecoderCheck(t *testing.T) {
 	const utf8mb4, gbk = 45, 28
 	broken, mimic := tableMapOf("d", "a\nb"), queryOf(utf8mb4, "d", "INSERT INTO t VALUES ('\n#1 Table_map: `')")
@@ -48,19 +38,17 @@ func TestDecoderCheck(t *testing.T) {
 		object      ddl.Place
 		needsFilter bool
 	}{
-		"plain":                     {events: []*binlog.Event{tableMapOf("d", "a`b"), queryOf(utf8mb4, "表", "DROP TABLE `a\nb`"), mimic}},
-		"a line break":              {events: []*binlog.Event{broken}, needsFilter: true},
-		"in a compressed one":       {events: []*binlog.Event{payloadOf(t, tableMapOf("d\n", "t"))}, needsFilter: true},
-		"a block":                   {events: []*binlog.Event{queryOf(utf8mb4, "d", "BEGIN NOT ATOMIC DO 1; END")}},
-		"an ignorable event":        {events: []*binlog.Event{{Type: 250, Flags: binlog.FlagIgnorable}}},
-		"a name that ends the sed":  {events: []*binlog.Event{tableMapOf("d", " mapped to number 1\nb")}, obstacle: "line break", object: ddl.Place{Database: "d", Object: " mapped to number 1\nb"}},
-		"a text that starts it":     {events: []*binlog.Event{broken, mimic}, obstacle: "comment of the decoder", object: table, needsFilter: true},
-		"that text before the name": {events: []*binlog.Event{mimic, broken}, obstacle: "line break", object: ddl.Place{Database: "d", Object: "a\nb"}},
-		"a second statement":        {events: []*binlog.Event{queryOf(utf8mb4, "d", "DROP TABLE t; DROP DATABASE e")}, obstacle: "hide another", object: table},
-		"USE after GBK":             {events: []*binlog.Event{queryOf(gbk, "d", "DO 1"), queryOf(utf8mb4, "表", "DO 1")}, obstacle: "a database", object: ddl.Place{Database: "表"}},
-		"an unknown event":          {events: []*binlog.Event{{Type: 250}}, obstacle: "unknown type 250"},
-		"fragments":                 {events: []*binlog.Event{tableMapOf("d", "t"), {Type: binlog.PartialRowsType}}, obstacle: "fragments", object: table},
-		"a damaged compressed one":  {events: []*binlog.Event{{Type: binlog.PayloadType, Body: []byte("\x00\x28\xb5\x2f\xfd......")}}, obstacle: "cannot be read"},
+		"plain":                      {events: []*binlog.Event{tableMapOf("d", "a`b"), queryOf(utf8mb4, "表", "DROP TABLE `a\nb`"), mimic}},
+		"a line break":               {events: []*binlog.Event{broken}, needsFilter: true},
+		"a block":                    {events: []*binlog.Event{queryOf(utf8mb4, "d", "BEGIN NOT ATOMIC DO 1; END")}},
+		"an ignorable event":         {events: []*binlog.Event{{Type: 250, Flags: binlog.FlagIgnorable}}},
+		"a name that ends the sed":   {events: []*binlog.Event{tableMapOf("d", " mapped to number 1\nb")}, obstacle: "line break", object: ddl.Place{Database: "d", Object: " mapped to number 1\nb"}},
+		"a text that starts it":      {events: []*binlog.Event{broken, mimic}, obstacle: "comment of the decoder", object: table, needsFilter: true},
+		"that text before the name":  {events: []*binlog.Event{mimic, broken}, obstacle: "line break", object: ddl.Place{Database: "d", Object: "a\nb"}},
+		"a second statement":         {events: []*binlog.Event{queryOf(utf8mb4, "d", "DROP TABLE t; DROP DATABASE e")}, obstacle: "hide another", object: table},
+		"USE after GBK":              {events: []*binlog.Event{queryOf(gbk, "d", "DO 1"), queryOf(utf8mb4, "表", "DO 1")}, obstacle: "a database", object: ddl.Place{Database: "表"}},
+		"an unknown event":           {events: []*binlog.Event{{Type: 250}}, obstacle: "unknown type 250"},
+		"a compressed one, unopened": {events: []*binlog.Event{{Type: binlog.PayloadType}}, obstacle: "Transaction_payload"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var check DecoderCheck
@@ -70,7 +58,7 @@ func TestDecoderCheck(t *testing.T) {
 				found = check.Check(e)
 			}
 
-			assert.Equal(t, c.needsFilter, check.Filtered != nil)
+			assert.Equal(t, c.needsFilter, check.BrokenName != nil)
 			if c.obstacle == "" {
 				assert.Nil(t, found)
 				return
@@ -82,23 +70,45 @@ func TestDecoderCheck(t *testing.T) {
 	}
 }
 
-func TestTableCommentFilter(t *testing.T) {
-	fixtures.Linux(t)
-	const (
-		before  = "#Q> INSERT INTO `a\n#Q> Table_map: `\n# at 4\n"
-		comment = "#270108 19:21:52 server id 1  end_log_pos 9 \tTable_map: `d\n`.`a`\nDROP DATABASE d/*!*/;\n\xff` mapped to number 18\n"
-		after   = "BINLOG '\nAAAA\n'/*!*/;\nINSERT INTO t VALUES ('\x00\xff\r\n')\n"
-	)
-	sed := exec.CommandContext(t.Context(), "sed", "-e", TableCommentFilter[0], "-e", TableCommentFilter[1], "-e", TableCommentFilter[2])
-	sed.Env, sed.Stdin = []string{"LC_ALL=C"}, strings.NewReader(before+comment+comment+after)
+func TestDecoderCheckOfFragments(t *testing.T) {
+	id := make([]byte, 8)
+	m, rows := tableMapOf("d", "t"), &binlog.Event{Type: binlog.WriteRowsV1Type, Body: id}
+	joined := &binlog.Event{Type: binlog.WriteRowsV1Type, Body: id, IsJoined: true}
+	mimic := queryOf(45, "d", "INSERT INTO t VALUES ('\n#1 Partial_rows (2 / 2):\n')")
+	unclear := tableMapOf("d", "t")
+	unclear.Body = append(unclear.Body, make([]byte, 80)...)
+	unclear.Body[bytesInLine-binlog.HeaderSize+4] = byte(binlog.PartialRowsType)
 
-	out, err := sed.Output()
-	require.NoError(t, err)
-	assert.Equal(t, before+after, string(out))
+	for name, c := range map[string]struct {
+		events                 []*binlog.Event // only the last one may be an obstacle
+		needsFilter, isRefused bool
+	}{
+		"rows before fragments":         {events: []*binlog.Event{m, rows, joined, joined}},
+		"rows of the next statement":    {events: []*binlog.Event{mimic, unclear, joined, m, rows}},
+		"rows after fragments":          {events: []*binlog.Event{m, joined, rows}, needsFilter: true},
+		"compressed rows after them":    {events: []*binlog.Event{m, joined, {Type: binlog.FirstCompressedRowsType, Body: id}}, needsFilter: true},
+		"a text that starts the filter": {events: []*binlog.Event{m, joined, rows, mimic}, needsFilter: true, isRefused: true},
+		"that text before":              {events: []*binlog.Event{mimic, m, joined, rows}, isRefused: true},
+		"a name that starts it":         {events: []*binlog.Event{queryOf(45, "a\nBINLOG x\nb", "DO 1"), m, joined, rows}, isRefused: true},
+		"a map like a fragment":         {events: []*binlog.Event{unclear, m, joined, rows}, isRefused: true},
+		"that map in an earlier group":  {events: []*binlog.Event{unclear, {Type: binlog.GTIDType}, m, joined, rows}, needsFilter: true},
+		"a fragment that is not joined": {events: []*binlog.Event{m, {Type: binlog.PartialRowsType}}, isRefused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var check DecoderCheck
+			var found *Obstacle
+			for _, e := range c.events {
+				require.Nil(t, found)
+				found = check.Check(e)
+			}
+			assert.Equal(t, c.needsFilter, check.Fragmented != nil)
+			assert.Equal(t, c.isRefused, found != nil)
+		})
+	}
 }
 
 func FuzzDecoderCheck(f *testing.F) {
-	for _, e := range []*binlog.Event{tableMapOf("d", "a\nb"), queryOf(28, "d", "DO '\x95\x5c'; DO 2"), payloadOf(f, tableMapOf("d", "t"))} {
+	for _, e := range []*binlog.Event{tableMapOf("d", "a\nb"), queryOf(28, "d", "DO '\x95\x5c'; DO 2"), tableMapOf("d", strings.Repeat("\xac", 64))} {
 		f.Add(uint8(e.Type), e.Body)
 	}
 	f.Fuzz(func(t *testing.T, kind uint8, body []byte) {

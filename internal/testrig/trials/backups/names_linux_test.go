@@ -25,7 +25,7 @@ import (
 
 var (
 	nameRounds = flag.Int("names", 0, "number of sites with hostile names (default: two, with a fixed seed)")
-	nameServer = flag.String("names-server", "mariadbd", "the program of their server: mariadbd, or the path of a mysqld")
+	nameServer = flag.String("names-server", "mariadbd", "the program of their server: mariadbd, or the path of a mariadbd or a mysqld")
 )
 
 // A namesRound is one site, with a second server that receives what lastwrite writes.
@@ -39,7 +39,8 @@ type namesRound struct {
 	statesAt map[string][]string // the source's contents at the end of each transaction
 	final    []string
 
-	hasLateDump bool // its program has succeeded
+	work        func() // the changes of the day, after the first dump
+	hasLateDump bool   // its program has succeeded
 }
 
 func nameTrialRounds(t *testing.T) (rounds int, drawn uint64) {
@@ -52,13 +53,17 @@ func nameTrialRounds(t *testing.T) (rounds int, drawn uint64) {
 	return 2, 1
 }
 
+func useProgramsOfNamesServer(t *testing.T) {
+	if dir := filepath.Dir(*nameServer); filepath.IsAbs(dir) {
+		t.Setenv("PATH", dir+":"+dir+"/../scripts:"+os.Getenv("PATH"))
+	}
+}
+
 // TestHostileNames takes drawn names and statements through each route from a server's files to a client. The receiving
 // server must end with exactly what the source had, or unchanged. In every second round, a statement hides another one.
 func TestHostileNames(t *testing.T) {
 	rounds, drawn := nameTrialRounds(t)
-	if filepath.IsAbs(*nameServer) {
-		t.Setenv("PATH", filepath.Dir(*nameServer)+":"+os.Getenv("PATH"))
-	}
+	useProgramsOfNamesServer(t)
 	source := startPlainServer(t, *nameServer, "--log-bin-trust-function-creators")
 	target := startPlainServer(t, *nameServer, "--log-bin-trust-function-creators")
 	program, outcomes := build.LocalProgramOr(t, *testedProgram), map[string]int{}
@@ -67,7 +72,8 @@ func TestHostileNames(t *testing.T) {
 		t.Run(fmt.Sprintf("%02d", number), func(t *testing.T) {
 			r := &namesRound{T: t, source: source, target: target, program: program, dir: scratch(t), outcomes: outcomes, statesAt: map[string][]string{}}
 			defer keepIfFailed(t, r.dir)
-			r.liveADay(rand.New(rand.NewPCG(drawn, uint64(number))), number%2 == 1)
+			r.work = func() { r.site.work(number%2 == 1) }
+			r.liveADay(rand.New(rand.NewPCG(drawn, uint64(number))))
 
 			r.rehearseLogs()
 			r.rehearseDump()
@@ -118,7 +124,7 @@ func (r *namesRound) noteState() {
 
 // liveADay leaves two folders with the logs: one with a dump from the middle of the day, and one with an earlier dump of mydumper.
 // A third has only a dump from the end of the day.
-func (r *namesRound) liveADay(random *rand.Rand, mayHide bool) {
+func (r *namesRound) liveADay(random *rand.Rand) {
 	empty(r.T, r.source.db)
 	r.source.run(r.T, prose.Either(r.source.isMySQL(), "RESET BINARY LOGS AND GTIDS", "RESET MASTER"))
 	r.site = newHostileSite(r.T, r.source.path("s"), random)
@@ -138,7 +144,7 @@ func (r *namesRound) liveADay(random *rand.Rand, mayHide bool) {
 	dump := prose.Either(r.source.isMySQL(), "mysqldump --no-defaults --source-data=2", "mariadb-dump --no-defaults --master-data=2") +
 		` -uroot -S "$1" -A --single-transaction`
 	r.mustSh(dump+" > sql/all.sql", r.source.path("s"))
-	r.site.work(mayHide)
+	r.work()
 	r.archiveLogs()
 
 	// The dump programs fail at a routine that the server can no longer parse, and that of MySQL at some names of databases.
@@ -154,7 +160,7 @@ func (r *namesRound) archiveLogs() {
 var (
 	offeredPoint = regexp.MustCompile(`--until\s+(bin\.\d+:\d+)`)
 	keptServer   = regexp.MustCompile(`(?s) -S (\S+)\n.*sh '(.*/end.sh)'`)
-	replayLine   = regexp.MustCompile(`(?m)\b(mariadb-binlog|mysqlbinlog) --start-position=\d+ --stop-position=(\d+) .* \| \w+ --binary-mode$`)
+	replayLine   = regexp.MustCompile(`(?m)\b(mariadb-binlog|mysqlbinlog) --start-position=\d+ --stop-position=(\d+) .* --binary-mode$`)
 )
 
 // rehearseLogs runs the code that decodes and loads in recover.sh and the typed steps too.
@@ -248,7 +254,6 @@ func (r *namesRound) undo(route string, backup ...string) {
 		return
 	}
 	table, before := pick(r.site.random, r.site.tables...), r.final
-	require.True(r, r.site.try(prose.Either(r.source.isMySQL(), "SET binlog_transaction_compression = OFF", "DO 0")))
 	file, offset := r.logPosition()
 	require.True(r, r.site.try(fmt.Sprintf("DELETE FROM %s WHERE id = %d", table, 1+len(backup))))
 	mistaken := r.final
