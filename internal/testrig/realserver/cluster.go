@@ -179,7 +179,7 @@ func (c *Cluster) settings(n *Node, dataDir, home string) string {
 
 		"skip_networking":          "ON",
 		"skip_name_resolve":        "ON",
-		"performance_schema":       "OFF",
+		"loose_performance_schema": "OFF",
 		"default_storage_engine":   "InnoDB",
 		"innodb_autoinc_lock_mode": "2",
 		"innodb_buffer_pool_size":  "16M",
