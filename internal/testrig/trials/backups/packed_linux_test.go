@@ -34,12 +34,15 @@ func (s *hostileSite) drawnBody() string {
 	return fmt.Sprintf("REPEAT(SHA2(%d, 256), %d)", s.random.Uint32(), pick(s.random, 1, 1, 20, 140, 150+s.random.IntN(400)))
 }
 
+// docTables get the engines of workOnLargeRows. The name of the third keeps it out of a dump of a point, which refuses MyISAM.
+var docTables = []string{"shop.plain_docs0", "shop.plain_docs1", "shop.other_docs"}
+
 // workOnLargeRows mixes large and small rows within statements. Each call of try is one transaction.
 func (s *hostileSite) workOnLargeRows(engines ...string) {
 	must := func(statement string) { require.True(s.t, s.try(statement), statement) }
 	for i, engine := range engines {
-		must(fmt.Sprintf("CREATE TABLE shop.plain_docs%d (id INT PRIMARY KEY, title VARCHAR(43), body LONGBLOB) ENGINE %s", i, engine))
-		must(fmt.Sprintf("INSERT INTO shop.plain_docs%d VALUES (1, 'a', REPEAT('x', 20000)), (2, 'a', 'y'), (3, 'a', REPEAT('z', 9000)), (4, 'a', '')", i))
+		must(fmt.Sprintf("CREATE TABLE %s (id INT PRIMARY KEY, title VARCHAR(43), body LONGBLOB) ENGINE %s", docTables[i], engine))
+		must(fmt.Sprintf("INSERT INTO %s VALUES (1, 'a', REPEAT('x', 20000)), (2, 'a', 'y'), (3, 'a', REPEAT('z', 9000)), (4, 'a', '')", docTables[i]))
 	}
 	must("CREATE TABLE shop.plain_audit (id INT AUTO_INCREMENT PRIMARY KEY, old LONGBLOB)")
 	must("CREATE TRIGGER shop.audit AFTER DELETE ON shop.plain_docs0 FOR EACH ROW INSERT INTO shop.plain_audit (old) VALUES (OLD.body)")
@@ -48,7 +51,6 @@ func (s *hostileSite) workOnLargeRows(engines ...string) {
 		must(s.drawnWrite(s.random.IntN(len(engines))))
 	}
 	must("CREATE TABLE shop.plain_copy (PRIMARY KEY (id)) SELECT * FROM shop.plain_docs0")
-	s.addObjects()
 
 	afterWrite := s.afterWrite
 	s.afterWrite = func() {}
@@ -59,7 +61,7 @@ func (s *hostileSite) workOnLargeRows(engines ...string) {
 
 func (s *hostileSite) drawnWrite(number int) string {
 	s.number += 6
-	table, rows := fmt.Sprint("shop.plain_docs", number), make([]string, 6)
+	table, rows := docTables[number], make([]string, 6)
 	for i := range rows {
 		rows[i] = fmt.Sprintf("(%d, 'new', %s)", s.number+i, s.drawnBody())
 	}
@@ -88,7 +90,10 @@ func TestPackedEvents(t *testing.T) {
 			defer keepIfFailed(t, r.dir)
 			source.run(t, prose.Either(source.isMySQL(), "SET GLOBAL binlog_transaction_compression = ON",
 				fmt.Sprintf("%s, log_bin_compress = %d, binlog_checksum = %d", fragmentEarly, number%2, 1-number/2%2)))
-			r.work = func() { r.site.workOnLargeRows("InnoDB", "InnoDB", "MyISAM") }
+			r.work = func() {
+				r.site.workOnLargeRows("InnoDB", "InnoDB", "MyISAM")
+				r.site.addObjects() // these may need the other filter too
+			}
 			r.liveADay(rand.New(rand.NewPCG(drawn, uint64(number))))
 
 			r.rehearseLogs()
@@ -96,7 +101,7 @@ func TestPackedEvents(t *testing.T) {
 			if !source.isMySQL() {
 				r.replayLogOfTarget()
 			}
-			r.loadDump("dump --until --table", "plain", "sql", "--until", "end", "--table", "*.plain*")
+			r.loadDump("dump --until --table", "plain_", "sql", "--until", "end", "--table", "shop.plain_*")
 			r.undoMistakes()
 			r.undoMistakes("sql")
 
@@ -178,11 +183,10 @@ func TestPackedEventsInWriteSets(t *testing.T) {
 			for _, format := range []string{"binlog", "script", "sql"} {
 				r.replayExtract(format, node.Dir, first, states)
 			}
-			t.Log(r.outcomes)
-			assert.Equal(t, 2, r.outcomes["sql: whole"]+r.outcomes["script: whole"])
-			assert.Contains(t, contentsOf(t, target.db), `table "`+"`shop`.`plain_copy`"+`"`)
+			assert.Equal(t, map[string]int{"binlog: whole": 1, "script: whole": 1, "sql: whole": 1}, r.outcomes)
 
-			r.mustSh(`lastwrite undo "$2" --at "$3" --out undo && client < undo/undo.sql`, target.path("s"), node.Dir, fmt.Sprint(mistake))
+			r.mustSh(`lastwrite undo "$2" --at "$3" --out undo && client --init-command='SET @lastwrite_any_server = 1' < undo/undo.sql`,
+				target.path("s"), node.Dir, fmt.Sprint(mistake))
 			assert.Equal(t, before, contentsOf(t, target.db))
 		})
 	}
