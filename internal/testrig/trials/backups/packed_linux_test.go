@@ -50,7 +50,6 @@ func (s *hostileSite) workOnLargeRows(engines ...string) {
 	for range 12 {
 		must(s.drawnWrite(s.random.IntN(len(engines))))
 	}
-	must("CREATE TABLE shop.plain_copy (PRIMARY KEY (id)) SELECT * FROM shop.plain_docs0")
 
 	afterWrite := s.afterWrite
 	s.afterWrite = func() {}
@@ -92,6 +91,7 @@ func TestPackedEvents(t *testing.T) {
 				fmt.Sprintf("%s, log_bin_compress = %d, binlog_checksum = %d", fragmentEarly, number%2, 1-number/2%2)))
 			r.work = func() {
 				r.site.workOnLargeRows("InnoDB", "InnoDB", "MyISAM")
+				require.True(t, r.site.try("CREATE TABLE shop.plain_copy (PRIMARY KEY (id)) SELECT * FROM shop.plain_docs0"))
 				r.site.addObjects() // these may need the other filter too
 			}
 			r.liveADay(rand.New(rand.NewPCG(drawn, uint64(number))))
@@ -121,7 +121,8 @@ func (r *namesRound) replayLogOfTarget() {
 	r.target.run(r.T, "RESET MASTER")
 	newHostileSite(r.T, r.target.path("s"), nil)
 	r.mustSh(`mariadb() { command mariadb --no-defaults -uroot -S "$socket" "$@"; }; `+line, r.target.path("s"))
-	r.mustSh(`mariadb-binlog --no-defaults --skip-gtid-strict-mode "$1"/bin.*[0-9] > again.sql`, r.target.path("data"))
+	filter := strings.Split(line, " | ")[1] // the target logs the same names
+	r.mustSh(`mariadb-binlog --no-defaults --skip-gtid-strict-mode "$1"/bin.*[0-9] | `+filter+` > again.sql`, r.target.path("data"))
 	empty(r.T, r.target.db)
 	r.mustSh("client --binary-mode < again.sql", r.target.path("s"))
 	assert.Equal(r, r.final, contentsOf(r.T, r.target.db))
