@@ -2,6 +2,7 @@ package galera
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -28,6 +29,7 @@ func TestArchivedLog(t *testing.T) {
 		assert.Equal(t, usual.Nodes[i].Position, n.Position, n.Name)
 	}
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, analyzetest.Want{ID: "LWG212", Node: "node1", Says: "an SST from this node does not"})
+	assert.Equal(t, 1, strings.Count(strings.Join(c.Plans[0].Warnings, " "), "innodb_log_archive=OFF"))
 }
 
 func TestStorageWithNewerRedoLog(t *testing.T) {

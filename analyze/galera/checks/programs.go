@@ -74,11 +74,11 @@ func checkStunnel(_ *state.Comparison, m *state.Model) check.Problems {
 
 // checkArchivedLog reports a redo log that no SST copies (MariaDB 13.0 scripts/wsrep_sst_rsync.sh sends only ib_logfile0).
 func checkArchivedLog(_ *state.Comparison, m *state.Model) check.Problems {
-	if !m.HasArchivedLog() || m.Host().Standalone {
+	if !m.HasArchivedLog() || m.State == nil { // a server without Galera has no grastate.dat
 		return nil
 	}
 	return check.Problems{check.New("LWG212", m.Name(), m.Whole(m.RedoFile(), "replaced by ib_*.log"),
 		"The redo log is archived (innodb_log_archive). An IST works, but an SST from this node does not.").
-		Warns("%s cannot send an SST while it archives its redo log. Before a node needs one, run SET GLOBAL innodb_log_archive=OFF there, "+
-			"and remove that option from the option files of all nodes.", m.Name())}
+		Warns("An SST does not copy an archived redo log. Before a node needs one, run SET GLOBAL innodb_log_archive=OFF on the donor, " +
+			"and remove that option from the option files of all nodes.")}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/fixtures/redolog"
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
@@ -68,6 +69,18 @@ func TestArchive(t *testing.T) {
 		assert.Equal(t, c.causes, causes(r), name)
 		assert.Equal(t, c.causes == nil, r.Bound == innodb.Exact, name)
 	}
+}
+
+// The file is the start of the archive of a new MariaDB 13.0.2, after two shutdowns. The next start logged its end.
+func TestRealArchive(t *testing.T) {
+	log := file("ib_0000000000003000.log", fixtures.Gunzip(t, "testdata/archive-13.0.2.log.gz"))
+	l, refusal, damage, err := innodb.ReadLog(t.Context(), []innodb.File{log}, func([]byte) {})
+
+	require.NoError(t, err)
+	assert.Empty(t, refusal)
+	assert.Empty(t, damage)
+	assert.True(t, l.Clean)
+	assert.Equal(t, uint64(35823), l.End)
 }
 
 func TestEncryptedArchive(t *testing.T) {
