@@ -22,7 +22,8 @@ const (
 	laterOptions    = "/etc/mysql/mariadb.conf.d/90-later.cnf"
 
 	// recoverCopy prints the position that the server finds in a copy of its files, which only it sees.
-	recoverCopy = `unshare -m sh -ec 'for dir in /var/lib/mysql ` + binlogDirectory + `; do cp -a $dir /tmp/copy${dir##*/}; mount --bind /tmp/copy${dir##*/} $dir; done
+	recoverCopy = `unshare -m sh -ec 'for dir in /var/lib/mysql ` + binlogDirectory + `; do
+		cp -a $dir /tmp/copy${dir##*/}; mount --bind /tmp/copy${dir##*/} $dir; done
 		mariadbd --user=mysql --wsrep-recover --socket=/tmp/copy.sock 2>&1'; rm -rf /tmp/copy*`
 )
 

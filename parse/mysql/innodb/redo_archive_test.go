@@ -57,7 +57,7 @@ func TestArchive(t *testing.T) {
 		"old files were removed":    {func(_ *node, a map[uint64][]byte) { delete(a, firstArchive) }, 101, nil},
 		"the next file is empty":    {func(_ *node, a map[uint64][]byte) { a[lastArchive] = nil }, 101, nil},
 		"a checkpoint is torn":      {func(_ *node, a map[uint64][]byte) { a[secondArchive][15]++ }, 101, nil},
-		"the end is missing":        {func(_ *node, a map[uint64][]byte) { delete(a, thirdArchive); delete(a, lastArchive) }, 100, []innodb.Cause{innodb.LogCut}},
+		"the end is missing":        {func(_ *node, a map[uint64][]byte) { a[thirdArchive], a[lastArchive] = nil, nil }, 100, []innodb.Cause{innodb.LogCut}},
 		"the checkpoint is missing": {func(_ *node, a map[uint64][]byte) { delete(a, secondArchive) }, 100, []innodb.Cause{innodb.LogUnreadable}},
 		"it is being switched off":  {func(n *node, a map[uint64][]byte) { clear(a); a[firstArchive] = n.log.File(n.checkpoint, n.end) }, 101, nil},
 	} {
