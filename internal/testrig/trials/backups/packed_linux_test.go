@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/testrig/build"
+	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -158,7 +159,8 @@ func TestPackedEventsInWriteSets(t *testing.T) {
 
 	for number := range rounds {
 		t.Run(fmt.Sprintf("%02d", number), func(t *testing.T) {
-			node := newNode(t)
+			options := realserver.Options{Binlog: true, Provider: map[string]string{"gcache.size": "32M"}} // the default of the rig overflows
+			node := realserver.Available(t).NewCluster(t, 1, options).Nodes[0]
 			require.NoError(t, node.Bootstrap(t.Context()))
 			db := connect(t, socketOf(node))
 			defer db.Close()
