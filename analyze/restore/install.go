@@ -147,6 +147,9 @@ func (r *restoreRun) moveCopy() shell.Code {
 	}
 	if hasPrograms(r.First.Host) {
 		puts := lists.Map(separableFiles, func(f separableFile) shell.Code { return shell.Cmd(`put "$` + f.variable + `" ` + f.names) })
+		if r.mayHaveBinlogDirectory() { // a backup has its .ibb logs among the other files
+			puts = append(puts, shell.Cmd(`put "${BINLOG%/*}" -name 'binlog-*.ibb'`))
+		}
 		code = append(code, shell.And(puts...))
 	}
 	if r.hasXtraBackupOptions() {

@@ -1,9 +1,11 @@
 package restore
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -88,6 +90,11 @@ func (r *restoreRun) prepareChain() shell.Code {
 	}
 	for i, b := range r.Set.Backups {
 		code = append(code, shell.And(r.prepareLink(i, b)...))
+	}
+
+	// The replay is not logged. A server would continue the backup's logs as if it had not happened, and a later restore would omit it.
+	if r.replaysInnoDBLogs() {
+		code = append(code, shell.Cmd("rm -f data/binlog-*.ibb"))
 	}
 	return shell.And(append(code, shell.Cmd("[ -d data/mysql ] && chmod -R u=rwX,go= data && rm -f data/g??state.dat data/galera.cache"))...)
 }
@@ -179,7 +186,8 @@ func (r *restoreRun) decodeLogs() []shell.Code {
 	if r.isMariaDB() && !r.isBefore(10, 8) {
 		decoder += prose.Either(r.Release == [2]int{}, " --loose-skip-gtid-strict-mode", " --skip-gtid-strict-mode")
 	}
-	parts := []string{decoder, recovery.Line("--start-position=%d --stop-position=%d", r.Set.Start, r.Set.Stop)}
+	stop := cmp.Or(r.Set.StopGTIDs, strconv.FormatInt(r.Set.Stop, 10))
+	parts := []string{decoder, recovery.Line("--start-position=%d --stop-position=%s", r.Set.Start, stop)}
 	parts = append(parts, lists.Map(r.logs, recovery.Quote)...)
 
 	// A pipe would hide a failure of the decoder, and the filter must not see the dump.
@@ -190,6 +198,9 @@ func (r *restoreRun) decodeLogs() []shell.Code {
 		code = append(code, shell.Filled(append(recovery.DecoderFilter(r.Set.Decoding), "logs.sql >> replay.sql && rm logs.sql")...))
 	}
 
+	if r.replaysInnoDBLogs() { // its events have no offsets, so only the exact number shows that the decoder has selected as planned
+		return append(code, recovery.Commandf(`[ "$(grep -ac '^/.* SET @@session.gtid_seq_no=' replay.sql)" -eq %d ]`, r.Set.Transactions))
+	}
 	code = append(code, recovery.Commandf("grep -aq %s replay.sql", fmt.Sprintf("^#.* end_log_pos %d ", r.Set.Stop)))
 	if r.isMariaDB() {
 		code = append(code, recovery.Commandf(`[ "$(grep -ac '^/.* SET @@session.gtid_seq_no=' replay.sql)" -ge %d ]`, r.Set.Transactions))

@@ -29,7 +29,8 @@ type Rehearsal struct {
 	Copy       shell.Code // empty if Prepare reads the backups itself
 	Prepare    shell.Code // leaves replay.sql, and the directory data unless Initialize does
 	Initialize shell.Code
-	Loads      string // what replay.sql does, as a heading
+	RollBackXA shell.Code // precedes replay.sql, and calls the client as the function ask
+	Loads      string     // what replay.sql does, as a heading
 
 	ServerOptions, ClientOptions string
 	EndPrepared                  string // the options of a run that ends the prepared transactions, "" if there are none
@@ -80,6 +81,7 @@ func (r *restoreRun) rehearsal() Rehearsal {
 		Server: r.program("mariadbd", "mysqld"), Client: r.program("mariadb", "mysql"),
 		ServerOptions: strings.Join(r.replayOptions(), " "), ClientOptions: r.replayClientOptions(),
 		EndPrepared: prose.If(r.Set.Prepared > 0, "%s", r.preparedOption()),
+		RollBackXA:  r.rollBackXA("ask"),
 		Tables:      len(r.Set.Tables), Counted: len(lists.Where(r.Set.Tables, isCounted)),
 	}
 

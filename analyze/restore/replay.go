@@ -49,6 +49,19 @@ func (r *restoreRun) needsReplayLog() bool {
 	return !r.isMariaDB() && !r.isBefore(8, 0) && len(r.logs) > 0
 }
 
+// replaysInnoDBLogs reports whether the logs are of binlog_storage_engine=innodb.
+func (r *restoreRun) replaysInnoDBLogs() bool { return r.Set.StopGTIDs != "" }
+
+// rollBackXA ends the XA transactions that a physical backup has as prepared. client is a shell function. An .ibb log has no XA COMMIT,
+// but all changes of such a transaction at its commit (MariaDB/server sql/log.cc binlog_commit_flush_trx_cache).
+func (r *restoreRun) rollBackXA(client string) shell.Code {
+	if !r.replaysInnoDBLogs() || r.dump != "" {
+		return shell.Code{}
+	}
+	return shell.And(shell.Cmd(client+` -NBre "XA RECOVER FORMAT='SQL'" > prepared`),
+		shell.Pipe(shell.Cmd("cut -f 4 prepared"), shell.Cmd(`sed "s/.*/XA ROLLBACK &;/"`), shell.Cmd(client)))
+}
+
 // replayOptions start a server that nothing else writes to. All rows of a statement come in one packet. Galera would limit
 // the size of a transaction, and with wsrep_gtid_mode reject the server IDs of the log (measured with MariaDB 10.11).
 // The host of a replica may be read-only.
@@ -134,6 +147,7 @@ func (r *restoreRun) runPrivateServer() shell.Code {
 		shell.Cmd(`pid=$! && trap "kill $pid; wait; tail server.log" EXIT && trap "exit 1" HUP INT TERM`),
 		shell.Cmd(`until [ -S "$socket" ]; do kill -0 $pid && sleep 1 || exit; done`),
 		shell.Cmd("client() { "+client+` "$@"; }`),
+		r.rollBackXA("client"),
 		shell.Cmd(`client -e "DO 1" && mv `+recovery.DecodedSQL+" "+recovery.MarkerReplaying+" && sync ."),
 		shell.Cmd("client "+r.replayClientOptions(), "< "+recovery.MarkerReplaying),
 		shell.Cmd("trap - EXIT && kill $pid && wait $pid"),

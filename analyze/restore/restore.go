@@ -65,8 +65,11 @@ func (r Restore) Run() *restoreRun {
 	if r.Set.Dump != nil {
 		run.dump = run.staging.addSQL(r.Set.Dump.KeptFile)
 	}
-	run.logs = lists.Map(r.Set.Logs, run.staging.addSQL)
-	run.staging.mayGrow = r.Set.EndsInOpenLog
+	run.logs = lists.Map(r.Set.Logs, run.staging.addLog)
+	for _, f := range r.Set.Neighbours {
+		run.staging.addLog(f)
+	}
+	run.staging.mayGrow = r.Set.EndsInOpenLog || len(r.Set.Neighbours) > 0
 	return run
 }
 

@@ -21,13 +21,14 @@ type Staging struct {
 	Host *recovery.Host
 	Dir  string
 
-	id        string            // eight hexadecimal digits
-	places    map[string]string // the directory of each unpacked archive
-	parcels   []*parcel
-	unpacks   []shell.Code
-	programs  []string // that the host needs
-	usesImage bool     // a program runs in the server's image
-	hasPipe   bool
+	id           string            // eight hexadecimal digits
+	places       map[string]string // the directory of each unpacked archive
+	parcels      []*parcel
+	unpacks      []shell.Code
+	programs     []string // that the host needs
+	usesImage    bool     // a program runs in the server's image
+	hasPipe      bool
+	hasNamedLogs bool
 
 	sqlUnpacks []shell.Code // these are needed only until the SQL is decoded
 	mayGrow    bool         // a server may be appending to a source of the SQL
@@ -56,6 +57,25 @@ func (s *Staging) Add(f analyze.KeptFile) string { return s.add(f, false) }
 
 // addSQL is Add for a dump or a log. It must follow every Add, because an archive may hold a backup too.
 func (s *Staging) addSQL(f analyze.KeptFile) string { return s.add(f, true) }
+
+// namedLogs is the directory of the logs whose names matter.
+const namedLogs = "files/logs"
+
+// addLog is addSQL for a log. The decoder finds the parts of a transaction in the directory of an .ibb file, by the names that the server
+// gave its logs (MariaDB/server client/mysqlbinlog-engine.cc fetch_current_page).
+func (s *Staging) addLog(f analyze.KeptFile) string {
+	unpacked := s.addSQL(f)
+	if f.LogName == "" {
+		return unpacked
+	}
+	if !s.hasNamedLogs {
+		s.hasNamedLogs, s.sqlUnpacks = true, append(s.sqlUnpacks, shell.Cmd("mkdir -p "+namedLogs))
+	}
+
+	named := path.Join(namedLogs, path.Base(f.LogName))
+	s.sqlUnpacks = append(s.sqlUnpacks, recovery.Commandf("ln -s %s %s", "../../"+unpacked, named))
+	return named
+}
 
 func (s *Staging) add(f analyze.KeptFile, isSQL bool) string {
 	paths := []string{pipedCopy}

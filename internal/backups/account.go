@@ -55,7 +55,7 @@ func (f *Folder) takeCensus() *census {
 	for _, l := range f.Logs {
 		c.occupy(l.Entry, nil)
 	}
-	for _, e := range f.innoDBLogs {
+	for _, e := range f.archive.Unwritten {
 		c.occupy(e, nil)
 	}
 	for _, e := range f.List.Entries {

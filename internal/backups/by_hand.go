@@ -31,7 +31,8 @@ func (p *Point) ReplayCommand() string {
 	}
 	filter := strings.Join(recovery.DecoderFilter(p.Replay.Decoding()), " ")
 	filter = prose.If(filter != "", " | %s", filter)
-	return fmt.Sprintf("%s --start-position=%d --stop-position=%d %s%s | %s --binary-mode", decoder, p.Replay.Start, p.Replay.End.Offset, binlogs, filter, client)
+	return fmt.Sprintf("%s --start-position=%d --stop-position=%s %s%s | %s --binary-mode",
+		decoder, p.Replay.Start, p.Replay.StopPosition(), binlogs, filter, client)
 }
 
 // LoadOfDirectory says how a running server gets to a point whose dump has its own files for each table.

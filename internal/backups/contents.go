@@ -87,16 +87,6 @@ func LogsOfServer(ctx context.Context, e *pathlist.Entry) (binlogs []*logs.Log) 
 	return slices.DeleteFunc(binlogs, func(l *logs.Log) bool { return !isBinaryLog[l.Series()] })
 }
 
-// innoDBLogsOfServer returns the names of the .ibb files of a server.
-func innoDBLogsOfServer(ctx context.Context, e *pathlist.Entry) (names []string) {
-	visitFilesOfServer(ctx, e, func(name, _ string, _ fs.DirEntry) {
-		if path.Ext(name) == ".ibb" {
-			names = append(names, path.Base(name))
-		}
-	})
-	return names
-}
-
 // visitFilesOfServer shows the regular files that are near enough to be logs, each also with its path below the entry.
 func visitFilesOfServer(ctx context.Context, e *pathlist.Entry, visit func(name, below string, file fs.DirEntry)) {
 	const maxDepth = 3 // var/log/mysql

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
-	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -57,7 +56,6 @@ type Folder struct {
 	byToLSN    map[uint64][]*Backup
 	assemblies map[*Backup]*mariabackup.Assembly // valid while their inputs are open
 
-	innoDBLogs     []*pathlist.Entry               // see UnreadLogs
 	serverArchives []*pathlist.Entry               // see isArchiveOfServer
 	serverLogs     map[*pathlist.Entry][]*logs.Log // by member
 	sequenced      []*logs.Sequence                // see sequences
@@ -135,8 +133,6 @@ func (f *Folder) admit(ctx context.Context, entries []*pathlist.Entry, group str
 		switch {
 		case f.isExcluded(e):
 			f.excluded = append(f.excluded, e)
-		case e.Signature == source.InnoDBLogContent, !e.IsDir && path.Ext(e.Path) == ".ibb": // the server fills the next one with zeros
-			f.innoDBLogs = append(f.innoDBLogs, e)
 		case e.Kind == pathlist.Other, f.System != "" && e.System() != "" && e.System() != f.System:
 		case e.Kind == pathlist.BinaryLog:
 			f.addLog(ctx, e)
@@ -146,6 +142,8 @@ func (f *Folder) admit(ctx context.Context, entries []*pathlist.Entry, group str
 			items = append(items, f.newItem(ctx, e, group))
 		}
 	}
+	f.archive.PlaceUnnamed(ctx)
+
 	slices.SortFunc(items, func(a, b *item) int {
 		return cmp.Or(a.date.Estimate().Compare(b.date.Estimate()), cmp.Compare(a.Path, b.Path))
 	})

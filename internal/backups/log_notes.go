@@ -3,11 +3,9 @@ package backups
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -185,23 +183,6 @@ func (p *Point) lacksReplicatedWrites() bool {
 // Doubt says why logs that have the position of the backup may be another server's, "" if nothing suggests that.
 // They are used only for a backup that a flag names.
 func (p *Point) Doubt() string { return p.Backup.placement.doubt.clause }
-
-// UnreadLogs returns the gap of the logs that MariaDB writes with binlog_storage_engine=innodb, nil if the paths have none.
-func (f *Folder) UnreadLogs(ctx context.Context) *logs.Gap {
-	names := lists.Map(f.innoDBLogs, func(e *pathlist.Entry) string { return path.Base(cleanPath(e)) })
-	for _, server := range f.Servers() {
-		if !HasWriteSetCache(ctx, server) { // the server refuses that log with Galera
-			names = append(names, innoDBLogsOfServer(ctx, server)...)
-		}
-	}
-	if len(names) == 0 {
-		return nil
-	}
-
-	first, last := slices.Min(names), slices.Max(names)
-	text := first + prose.If(last != first, " to %s", last) + " cannot be read: logs of binlog_storage_engine=innodb are not supported"
-	return &logs.Gap{Log: first, Text: text, IsLimit: true, IsUnsupported: true}
-}
 
 // NamesInLogs returns the databases and tables that the gaps and the notes on the logs name.
 func (f *Folder) NamesInLogs() (names []analyze.Name) {

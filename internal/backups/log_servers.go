@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"cmp"
 	"context"
 	"io/fs"
 	"path"
@@ -61,18 +60,9 @@ func (f *Folder) allLogs(ctx context.Context) []*logs.Log {
 	return slices.Concat(f.Logs, slices.Concat(f.logsOfServers(ctx)...))
 }
 
-// findPoint returns the newest point of some backups, nil if they have none.
+// findPoint returns the newest point of some backups, nil if they have none. It counts the logs in a data directory only if they
+// continue one of the backups: the server may have purged its logs, or be another one, and neither is a fault of the backups.
 func (f *Folder) findPoint(ctx context.Context, newestFirst []*Backup, archived []*logs.Log) *Point {
-	p := f.followAllLogs(ctx, newestFirst, archived)
-	if p != nil && !p.Reached && p.Backup.System() == "galera" { // logs that were not read may continue it
-		p.Gap = cmp.Or(f.UnreadLogs(ctx), p.Gap)
-	}
-	return p
-}
-
-// followAllLogs counts the logs in a data directory only if they continue one of the backups: the server may have purged
-// its logs, or be another one, and neither is a fault of the backups.
-func (f *Folder) followAllLogs(ctx context.Context, newestFirst []*Backup, archived []*logs.Log) *Point {
 	base := f.newestOf(ctx, newestFirst, archived)
 	if base == nil {
 		return nil

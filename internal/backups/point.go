@@ -166,11 +166,11 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 	if p.Gap != nil {
 		r.Names = p.Gap.Names
 	}
-	r.EndsInOpenLog = p.Replay.EndsInOpenLog
+	r.EndsInOpenLog, r.StopGTIDs = p.Replay.EndsInOpenLog, p.Replay.StopGTIDs
 	if len(p.Replay.Logs) > 0 {
 		r.Decoding = p.Replay.Decoding()
 	}
-	r.Logs = lists.Map(p.Replay.Logs, func(l *logs.Log) analyze.KeptFile { return locateFile(l.Entry, l.Compressions) })
+	r.Logs, r.Neighbours = p.Replay.Files(locateFile)
 	if b := p.Backup; b.Kind == Dump {
 		r.Dump = &analyze.KeptDump{
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"path"
+	"path/filepath"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -18,20 +20,33 @@ type container interface {
 	//
 	// The first event describes the format. Offsets never fall, and a transaction starts and ends at the positions that the server states.
 	events(ctx context.Context, d depth, visit func(*binlog.Event) bool) (stop, error)
+
+	// neighboursOf returns the other logs that have parts of the transaction at an offset. Its last event must have been shown.
+	neighboursOf(start int64) []*file
+	// mayPrecede is Log.mayPrecede. isLater is the answer of the times.
+	mayPrecede(next container, isLater bool) bool
+	// isForkOf reports whether two logs with the same name and head are of different histories.
+	isForkOf(ctx context.Context, other container) bool
 }
 
 // A format is a way in which servers name and store their logs.
 type format struct {
 	split func(name string) (series string, number int64) // the number is -1 for a name of another format
 	name  func(series string, number int64) string
+	glob  func(series string) (prefix, pattern string) // for a shell, in which only the prefix may be quoted
 	open  func(f *file) container
 
 	firstNumber int64
+	// isOneStream says that transactions cross the files. Their events have no offsets, so the server and its decoder find them by GTIDs.
+	isOneStream bool
 }
 
-var formats = []*format{
-	{split: binlog.SplitName, name: classicName, open: openClassic, firstNumber: 1},
-}
+var (
+	classicFormat = &format{split: binlog.SplitName, name: classicName, glob: classicGlob, open: openClassic, firstNumber: 1}
+	innoDBFormat  = &format{split: splitInnoDBName, name: innoDBName, glob: innoDBGlob, open: openInInnoDB, isOneStream: true}
+
+	formats = []*format{classicFormat, innoDBFormat}
+)
 
 // identify returns -1 and nil for a name that is not that of a log.
 func identify(name string) (series string, number int64, _ *format) {
@@ -55,11 +70,15 @@ type file struct {
 	Name         string // as the server called it
 	Compressions []string
 
+	ofJob  map[string][]*Log // the logs in the folders of its job, by name
 	format *format
 	series string
 	number int64
 	limit  error // of this program or this machine, if one keeps it from being read
 }
+
+// Directory returns the folder of a log, for people.
+func (f *file) Directory() string { return path.Dir(path.Clean(filepath.ToSlash(f.Path))) }
 
 // read passes the content to use. A failure of this program or this machine becomes the limit of the log: it shows no damage.
 func (f *file) read(ctx context.Context, use func(content io.Reader) error) error {

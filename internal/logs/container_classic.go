@@ -21,6 +21,16 @@ func openClassic(f *file) container { return &classic{file: f} }
 
 func classicName(series string, number int64) string { return fmt.Sprintf("%s.%06d", series, number) }
 
+// classicGlob leaves out the file LOG.idx that MariaDB 11.4 and later keep next to each log.
+func classicGlob(series string) (prefix, pattern string) { return series + ".", "*[0-9]" }
+
+func (*classic) neighboursOf(int64) []*file { return nil }
+
+func (*classic) mayPrecede(_ container, isLater bool) bool { return isLater }
+
+// isForkOf is false, because every start of a server begins a new log.
+func (*classic) isForkOf(context.Context, container) bool { return false }
+
 func (c *classic) head(ctx context.Context) (h Head) {
 	const headSize = 1 << 20
 	_ = c.read(ctx, func(content io.Reader) error { // see container
@@ -29,10 +39,12 @@ func (c *classic) head(ctx context.Context) (h Head) {
 		if events.Next() {
 			h.addFormat(e)
 		}
+		isOfRelay := e.Flags&binlog.FlagRelayLog != 0 // MariaDB/server sql/log.cc MYSQL_BIN_LOG::open
 		if !events.Next() {
 			return events.Err()
 		}
 
+		h.isOfServer = !isOfRelay && (e.Type == binlog.GTIDListType || e.Type == binlog.PreviousGTIDsType || e.Type == binlog.StartEncryptionType)
 		switch e.Type {
 		case binlog.GTIDListType:
 			h.State = binlog.ParseGTIDList(e.Body)

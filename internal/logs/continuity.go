@@ -44,12 +44,12 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 		return false
 	}
 
-	// A rotation writes its event and the header of the next log together, whatever the clock or the session's timestamp says.
-	sinceRotation := time.Duration(int64(next.StartedAt)-int64(end.closedAt)) * time.Second
-	_, announced := splitName(end.rotatesTo) // a job may have renamed the files
-	isRotation := announced == next.number && l.ServerID == next.ServerID && sinceRotation.Abs() <= ClockTolerance
+	isRotation := l.rotatesInto(end, next)
 	isShutdown := end.isClosed && end.rotatesTo == ""
 	isNextNumber := next.number == l.number+1
+	if l.format.isOneStream && !isNextNumber { // a log without transactions has parts of later ones
+		return false
+	}
 
 	// MariaDB gives every transaction a GTID, so a missing log without transactions is no gap. The same GTIDs recur after a
 	// reset, so an older log needs more than those.
@@ -70,6 +70,7 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	case hasGTIDs:
 		return end.set.Includes(next.Set) && next.Set.Includes(end.set)
 	case end.rotatesTo != "": // only the folder tells the next log from another server's
+		_, announced := splitName(end.rotatesTo)
 		return announced == next.number && !next.isAfterStart && l.Directory() == next.Directory()
 	}
 
@@ -78,9 +79,17 @@ func (l *Log) isContinuedBy(ctx context.Context, next *Log) bool {
 	return next.isAfterStart && (isShutdown || !end.isInUse)
 }
 
+// rotatesInto takes the ending of the log. A rotation writes its event and the header of the next log together, whatever the clock or
+// the session's timestamp says.
+func (l *Log) rotatesInto(end *ending, next *Log) bool {
+	sinceRotation := time.Duration(int64(next.StartedAt)-int64(end.closedAt)) * time.Second
+	_, announced := splitName(end.rotatesTo) // a job may have renamed the files
+	return announced == next.number && l.ServerID == next.ServerID && sinceRotation.Abs() <= ClockTolerance
+}
+
 // mayPrecede is false if the other log is older, despite its higher number. An archive keeps such logs after RESET MASTER.
 func (l *Log) mayPrecede(next *Log) bool {
-	return next.Created.IsZero() || !next.Created.Before(l.Created)
+	return l.container.mayPrecede(next.container, next.Created.IsZero() || !next.Created.Before(l.Created))
 }
 
 // gapBefore returns nil if the next log of a run continues this one.
@@ -126,6 +135,9 @@ func missingLogs(first int64, next *Log) (name, text string) {
 	if first+1 == next.number {
 		return name, name + " is missing"
 	}
+	if next.format.isOneStream { // its names do not end with the number
+		return name, name + " to " + next.format.name(next.series, next.number-1) + " are missing"
+	}
 	return name, fmt.Sprintf("%s to %06d are missing", name, next.number-1)
 }
 
@@ -134,10 +146,11 @@ func missingLogs(first int64, next *Log) (name, text string) {
 func (r Run) gapBefore(ctx context.Context, later Run) *Gap {
 	first := later[0]
 	cause := prose.Either(first.IsOfSeries(r.Last()), "reset", "renamed")
-	return &Gap{
-		Log: first.Name, Begins: r.LastEvent(ctx), Resumes: first.Created, Restart: later,
-		Text: fmt.Sprintf("the logs were %s after %s, and begin again with %s of %s", cause, r.Last().Name, first.Name, Clock(first.Created)),
+	text := fmt.Sprintf("the logs were %s after %s, and begin again with %s of %s", cause, r.Last().Name, first.Name, Clock(first.Created))
+	if first.isUnplaced {
+		text = fmt.Sprintf("%s was written after %s, but nothing shows its number; give it the name that the server gave it", first.Path, r.Last().Name)
 	}
+	return &Gap{Log: first.Name, Begins: r.LastEvent(ctx), Resumes: first.Created, Restart: later, Text: text}
 }
 
 // DescribeObject returns the escaped name of a database or a table.

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -59,17 +60,18 @@ func (w Writes) Exceed(others Writes) bool {
 
 // A follower walks from a start through the logs.
 type follower struct {
-	target        *Target
-	start         *Start
-	seen          Replay // includes transactions that cannot be placed against the target yet
-	accepted      Replay
-	state         binlog.GTIDState
-	set           binlog.GTIDSet // of the backup
-	replayed      Reach
-	acceptedState binlog.GTIDState
-	written       Writes
-	reached       bool // the target
-	gap           *Gap
+	target               *Target
+	start                *Start
+	seen                 Replay // includes transactions that cannot be placed against the target yet
+	accepted             Replay
+	state                binlog.GTIDState
+	set                  binlog.GTIDSet // of the backup
+	replayed             Reach
+	acceptedState        binlog.GTIDState
+	stops, acceptedStops binlog.GTIDState // see Replay.StopGTIDs
+	written              Writes
+	reached              bool // the target
+	gap                  *Gap
 
 	decoder  *rowlog.DecoderCheck // nil unless the server's decoder and client are to replay the transactions
 	obstacle *Gap                 // what it has found since the last transaction
@@ -80,6 +82,7 @@ type follower struct {
 func Follow(ctx context.Context, start *Start, run Run, target *Target, decoder *rowlog.DecoderCheck) Course {
 	f := &follower{start: start, target: target.For(start), decoder: decoder, set: binlog.ParseGTIDSet(start.Set)}
 	f.replayed, f.written, f.acceptedState = Reach{}, Writes{}, binlog.GTIDState{}
+	f.stops, f.acceptedStops = binlog.GTIDState{}, binlog.GTIDState{}
 	if start.HasSeqno {
 		f.seen.Seqno = start.Seqno
 	}
@@ -102,7 +105,7 @@ func Follow(ctx context.Context, start *Start, run Run, target *Target, decoder 
 			break
 		}
 	}
-	f.accepted.End.GTIDs = f.acceptedState.String()
+	f.accepted.End.GTIDs, f.accepted.StopGTIDs = f.acceptedState.String(), f.acceptedStops.String()
 
 	isTruncated := previous != nil && end.isTruncated && !end.isInUse // mariadb-binlog --raw clears that flag, and writes whole events
 	if f.gap == nil && !f.reached && isTruncated {
@@ -186,8 +189,7 @@ func (f *follower) add(l *Log, x Transaction) bool {
 		f.reached = true
 		return false
 	}
-	if f.obstacle != nil {
-		f.gap = f.obstacle
+	if f.gap = cmp.Or(f.obstacle, f.addStop(l, x)); f.gap != nil {
 		return false
 	}
 
@@ -205,6 +207,7 @@ func (f *follower) add(l *Log, x Transaction) bool {
 	if x.database.Name != "" {
 		r.Databases = append(r.Databases, x.database)
 	}
+	r.addNeighbours(l.container.neighboursOf(x.Start))
 	r.followLoad(x)
 	f.replayed.add(x)
 	r.Transactions++
@@ -229,9 +232,25 @@ func (f *follower) add(l *Log, x Transaction) bool {
 	if isPlaced && (f.target.Seqno == 0 || r.Seqno > 0) {
 		f.accepted = *r
 		maps.Copy(f.acceptedState, f.state)
+		maps.Copy(f.acceptedStops, f.stops)
 		f.reached = order == 0
 	}
 	return !f.reached
+}
+
+// addStop returns nil unless the decoder cannot be told to stop after a transaction. It ends a domain at the first number that is not
+// below the stop (MariaDB/server sql/rpl_gtid.cc Window_gtid_event_filter::exclude), and without gtid_strict_mode numbers may go back.
+func (f *follower) addStop(l *Log, x Transaction) *Gap {
+	if f.decoder == nil || !l.format.isOneStream || f.obstacle != nil {
+		return nil
+	}
+	if last, isKnown := f.stops[x.GTID.Domain]; isKnown && x.GTID.Sequence <= last.Sequence {
+		text := fmt.Sprintf("%s cannot be replayed safely: GTID %s follows %s, and mariadb-binlog selects in such a log only by ascending GTIDs",
+			l.Name, x.GTID, last)
+		return &Gap{Log: l.Name, Text: text, IsLimit: true, IsUnsupported: true}
+	}
+	f.stops[x.GTID.Domain] = x.GTID
+	return nil
 }
 
 // contains reports whether the GTIDs of a backup include a transaction that follows its position. It must not be applied twice.

@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // FuzzFollow follows a real log, and one with any content after it, up to any target.
@@ -41,13 +42,22 @@ func FuzzFollow(f *testing.F) {
 	})
 }
 
+func TestDecoderCannotStopAmongDescendingGTIDs(t *testing.T) {
+	f := &follower{decoder: &rowlog.DecoderCheck{}, stops: binlog.GTIDState{}}
+	l := &Log{file: &file{format: innoDBFormat}}
+	assert.Nil(t, f.addStop(l, Transaction{GTID: binlog.GTID{Server: 1, Sequence: 9}}))
+	assert.Nil(t, f.addStop(l, Transaction{GTID: binlog.GTID{Domain: 1, Server: 1, Sequence: 2}}))
+	assert.NotNil(t, f.addStop(l, Transaction{GTID: binlog.GTID{Server: 2, Sequence: 9}}))
+	assert.Equal(t, "0-1-9,1-1-2", f.stops.String())
+}
+
 // Two local statements on a replica have taken the numbers 9 and 10, which its source uses afterwards.
 func TestGTIDTargetPassesLocalStatements(t *testing.T) {
 	target, err := ParseTarget("0-1-9", time.UTC)
 	require.NoError(t, err)
 	f := &follower{target: &target, replayed: Reach{}}
 	for i, g := range []binlog.GTID{{Server: 1, Sequence: 8}, {Server: 2, Sequence: 9}, {Server: 2, Sequence: 10}, {Server: 1, Sequence: 9}} {
-		assert.Equal(t, i < 3, f.add(&Log{file: &file{}}, Transaction{GTID: g, HasGTID: true}), g)
+		assert.Equal(t, i < 3, f.add(&Log{file: &file{}, container: &classic{}}, Transaction{GTID: g, HasGTID: true}), g)
 	}
 	assert.True(t, f.reached)
 	assert.EqualValues(t, 4, f.accepted.Transactions)

@@ -20,6 +20,9 @@ type Head struct {
 	State binlog.GTIDState // nil unless it is a log of MariaDB
 	Set   binlog.GTIDSet   // nil unless it is a log of MySQL
 
+	ownName        string   // as its header states it, "" if that has none
+	isOfServer     bool     // it begins as a server's binary log does, unlike a relay log, a GRA file of Galera or an extract
+	isUnwritten    bool     // the file is only allocated
 	isAfterStart   bool     // a start of the server or a reset has begun it, and no rotation
 	hasTransaction bool     // one starts among the events that were read
 	firstAuthor    uint32   // the server_id of its first transaction, 0 if it has none
@@ -31,11 +34,16 @@ type Head struct {
 // addFormat takes the format description. Its field "created" is set only at a start (MariaDB/server sql/log.cc
 // MYSQL_BIN_LOG::open, mysql/mysql-server sql/binlog.cc MYSQL_BIN_LOG::open_binlog: dont_set_created).
 func (h *Head) addFormat(e *binlog.Event) {
-	const versionAt, createdAt, createdSize = 2, 52, 4
+	const createdAt, createdSize = 52, 4
 	h.HasHeader, h.StartedAt, h.ServerID = true, e.Time, e.ServerID
-	h.Version = ReleaseIn(string(e.Body[min(len(e.Body), versionAt):]))
+	h.Version = releaseOf(e)
 	h.isAfterStart = len(e.Body) >= createdAt+createdSize && binary.LittleEndian.Uint32(e.Body[createdAt:]) != 0
 	h.noteTime(e)
+}
+
+func releaseOf(format *binlog.Event) string {
+	const versionAt = 2
+	return ReleaseIn(string(format.Body[min(len(format.Body), versionAt):]))
 }
 
 // add takes a later event, and reports whether the head needs more.

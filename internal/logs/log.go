@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,8 +21,9 @@ type Log struct {
 	Head
 	IsArchived bool // it is in no data directory
 
-	container container
-	job       string // see Collection.JobOf
+	container  container
+	job        string // see Collection.JobOf
+	isUnplaced bool   // nothing shows the name that its server gave it
 
 	// What readings have found.
 	probes      map[int64]*Probe // by offset
@@ -37,19 +36,37 @@ type Collection struct {
 	// JobOf returns the same text for the directories of an archiving job that differ only in a date.
 	JobOf      func(directory string) string
 	IsArchived bool // they are in no data directory
+
+	Unwritten []*pathlist.Entry // a server has allocated them for its next logs
+
+	byJob map[string]map[string][]*Log // and by name
 }
 
-// Open reads the head of a log. It returns nil for a relay log, and for a file that is not named like a binary log.
+// Open reads the head of a log. It returns nil for a relay log, an unwritten one, and a file that neither begins nor is named like a log.
 func (c *Collection) Open(ctx context.Context, e *pathlist.Entry) *Log {
-	f := &file{Entry: e, Name: serverName(e.Member)}
-	if f.series, f.number, f.format = identify(f.Name); f.format == nil || strings.Contains(f.series, "relay") {
+	l := &Log{file: &file{Entry: e}, IsArchived: c.IsArchived, job: c.JobOf(path.Dir(e.Place))}
+	if l.rename(serverName(e.Member)); strings.Contains(l.series, "relay") || !l.recognize(ctx) {
+		return nil
+	}
+	if l.isUnwritten {
+		c.Unwritten = append(c.Unwritten, e)
 		return nil
 	}
 
-	l := &Log{file: f, IsArchived: c.IsArchived, container: f.format.open(f), job: c.JobOf(path.Dir(e.Place))}
-	l.Head = l.container.head(ctx)
+	l.ofJob = c.logsOf(l.job)
+	l.ofJob[l.Name] = append(l.ofJob[l.Name], l)
 	l.limit = cmp.Or(l.limit, l.unsupported())
 	return l
+}
+
+func (c *Collection) logsOf(job string) map[string][]*Log {
+	if c.byJob == nil {
+		c.byJob = map[string]map[string][]*Log{}
+	}
+	if c.byJob[job] == nil {
+		c.byJob[job] = map[string][]*Log{}
+	}
+	return c.byJob[job]
 }
 
 // Series returns the name without its number.
@@ -66,33 +83,27 @@ func (l *Log) unsupported() error {
 	return fmt.Errorf("release %s wrote this binary log, and lastwrite reads those of MySQL 5.7, MariaDB 10.0 and later; use mysqlbinlog", l.Version)
 }
 
-var datePrefix = regexp.MustCompile(`^20\d\d-?\d\d-?\d\d[-_.T:\d]*[-_.]`)
-
-// serverName returns the name of a log without what an archiving job has added.
-func serverName(file string) string {
-	return datePrefix.ReplaceAllString(pathlist.DecompressedName(file), "")
-}
-
-// SeriesOf returns the name of a binary log without its number, "" if the file is not named like one.
-func SeriesOf(file string) string { return Offset{Log: serverName(file)}.Series() }
+// Glob returns the start of the names in its series, and a shell pattern for their rest.
+func (l *Log) Glob() (prefix, pattern string) { return l.format.glob(l.series) }
 
 // IsOfSeries reports whether two logs differ in their numbers only.
 func (l *Log) IsOfSeries(other *Log) bool { return l.series == other.series }
 
-// Directory returns the folder of a log, for people.
-func (l *Log) Directory() string { return path.Dir(path.Clean(filepath.ToSlash(l.Path))) }
-
 // IsCopyOf reports whether two files are the same log, of which either may have only the beginning.
 func (l *Log) IsCopyOf(other *Log) bool {
+	ctx := context.Background() // at most, it decompresses the two files
+	return l.Name == other.Name && l.startsLike(other) && (l == other || !l.container.isForkOf(ctx, other.container))
+}
+
+func (l *Log) startsLike(other *Log) bool {
 	shared := min(len(l.marks), len(other.marks))
 	haveSameState := l.State == nil || other.State == nil || maps.Equal(l.State, other.State)
-	startsAlike := l.StartedAt == other.StartedAt && haveSameState && slices.Equal(l.marks[:shared], other.marks[:shared])
-	return l.Name == other.Name && l.ServerID == other.ServerID && startsAlike
+	return l.ServerID == other.ServerID && l.StartedAt == other.StartedAt && haveSameState && slices.Equal(l.marks[:shared], other.marks[:shared])
 }
 
 // DescribeServer names the writer of a log.
 func (l *Log) DescribeServer() string {
-	return fmt.Sprintf("%s %s, server_id %d", prose.Either(l.IsOfMariaDB(), "MariaDB", "MySQL"), l.Version, l.ServerID)
+	return fmt.Sprintf("%s%s, server_id %d", prose.Either(l.IsOfMariaDB(), "MariaDB", "MySQL"), prose.If(l.Version != "", " %s", l.Version), l.ServerID)
 }
 
 // Clock writes the time of an event.

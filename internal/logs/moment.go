@@ -46,7 +46,7 @@ func ParseMoment(text string, local *time.Location) (Moment, error) {
 
 	file, digits, _ := strings.Cut(text, ":")
 	offset, err := strconv.ParseUint(digits, 10, 63)
-	if err != nil || SeriesOf(file) == "" && !innoDBLogName.MatchString(file) {
+	if err != nil || SeriesOf(file) == "" {
 		return Moment{}, ErrNoMoment
 	}
 	return Moment{Position: Offset{file, int64(offset)}}, nil

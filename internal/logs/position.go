@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 )
@@ -26,6 +27,13 @@ func (o Offset) Series() string {
 	return series
 }
 
+// HasQueryableState reports whether BINLOG_GTID_POS works on the server that has written the log
+// (MariaDB/server sql/item_strfunc.cc Item_func_binlog_gtid_pos::val_str).
+func (o Offset) HasQueryableState() bool {
+	_, _, f := identify(o.Log)
+	return f == nil || !f.isOneStream
+}
+
 // Compare orders two positions. ok is false unless their logs are named alike.
 func (o Offset) Compare(other Offset) (order int, ok bool) {
 	series, number := splitName(o.Log)
@@ -43,6 +51,17 @@ func (o Offset) IsBefore(other Offset) bool {
 func (o Offset) IsAtOrBefore(other Offset) bool {
 	order, ok := o.Compare(other)
 	return ok && order <= 0
+}
+
+// PositionCaveat follows the advice of --master-data for a release, and is "" if that always works. With binlog_storage_engine=innodb,
+// the position of a snapshot fails with error 4247 (MariaDB/server client/mysqldump.cc do_show_master_status). No dump shows that option.
+func PositionCaveat(server string) string {
+	var major, minor int
+	_, _ = fmt.Sscanf(server, "%d.%d", &major, &minor) // an unknown release gets the usual advice
+	if !strings.Contains(server, "MariaDB") || cmp.Or(cmp.Compare(major, 12), cmp.Compare(minor, 3)) < 0 {
+		return ""
+	}
+	return ". With binlog_storage_engine=innodb, that option fails together with --single-transaction, and blocks writes without it: use mariadb-backup"
 }
 
 // DescribePosition prefers the GTIDs. It returns "" for no position.

@@ -1,12 +1,17 @@
 package logs
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
@@ -31,6 +36,38 @@ type Replay struct {
 	Databases     []DatabaseChange
 	announced     uint64 // seqnos that a load of lastwrite is still to leave out of the log
 	EndsInOpenLog bool   // its server may still be writing to the last log
+
+	// StopGTIDs has the last GTID of each replayed domain if the server's decoder cannot stop at an offset, and is "" otherwise.
+	StopGTIDs  string
+	neighbours []*file // have parts of the transactions
+}
+
+func (r *Replay) addNeighbours(files []*file) {
+	for _, f := range files {
+		if !slices.ContainsFunc(r.neighbours, f.isNamedLike) {
+			r.neighbours = append(r.neighbours, f)
+		}
+	}
+}
+
+func (f *file) isNamedLike(other *file) bool { return f.Name == other.Name }
+
+// StopPosition returns the value for the decoder's option of that name.
+func (r *Replay) StopPosition() string {
+	return cmp.Or(r.StopGTIDs, strconv.FormatInt(r.End.Offset, 10))
+}
+
+// Files returns the logs for the decoder, and the others in which it will look. locate finds a file on the disk.
+func (r *Replay) Files(locate func(e *pathlist.Entry, compressions []string) analyze.KeptFile) (decoded, neighbours []analyze.KeptFile) {
+	keep := func(f *file) analyze.KeptFile {
+		kept := locate(f.Entry, f.Compressions)
+		kept.LogName = prose.If(f.format.isOneStream, "%s", f.Name)
+		return kept
+	}
+
+	own := lists.Map(r.Logs, func(l *Log) *file { return l.file })
+	others := lists.Where(r.neighbours, func(f *file) bool { return !slices.ContainsFunc(own, f.isNamedLike) })
+	return lists.Map(own, keep), lists.Map(others, keep)
 }
 
 // Describe says how far a replay reaches: "seqno 1,345", or else its GTID or its log position.

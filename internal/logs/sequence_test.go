@@ -75,6 +75,7 @@ func logsIn(t *testing.T, files fstest.MapFS) (logs []*Log) {
 			logs = append(logs, l)
 		}
 	}
+	c.PlaceUnnamed(t.Context())
 	return logs
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -56,15 +55,8 @@ func ParseTarget(text string, local *time.Location) (Target, error) {
 // TargetAt returns the target for a position.
 func TargetAt(end Offset) Target {
 	t := Target{Text: end.String(), offset: end.Bytes}
-	t.series, t.number = splitStatedName(end.Log)
+	t.series, t.number = splitName(end.Log)
 	return t
-}
-
-var innoDBLogName = regexp.MustCompile(`^binlog-(\d{6,10})\.ibb$`)
-
-// splitStatedName also takes the logs of binlog_storage_engine=innodb. They are not read, but a backup states its position in one.
-func splitStatedName(name string) (series string, number int64) {
-	return splitName(innoDBLogName.ReplaceAllString(name, "ibb.$1"))
 }
 
 // IsSet reports whether the user chose a target.
@@ -117,7 +109,7 @@ func (t *Target) CompareStart(s *Start) (order int, ok bool) {
 	case t.gtid != nil:
 		return t.compareGTIDs(s.Position.GTIDs)
 	}
-	series, number := splitStatedName(s.Position.File)
+	series, number := splitName(s.Position.File)
 	return t.comparePosition(number, s.Position.Offset), series == t.series
 }
 

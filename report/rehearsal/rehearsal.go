@@ -63,7 +63,7 @@ func Script(r restore.Rehearsal, o Origin) []byte {
 
 	for _, function := range []shell.Definition{
 		define("copy_backup", r.Copy), define("prepare_copy", r.Prepare), define("initialize", r.Initialize),
-		define("has_all_checksums", shell.Cmd(tableread.Verdict)),
+		define("roll_back_xa", r.RollBackXA), define("has_all_checksums", shell.Cmd(tableread.Verdict)),
 	} {
 		b.WriteString("\n" + function.Code + "\n")
 	}

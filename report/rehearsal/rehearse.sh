@@ -208,6 +208,7 @@ restart_server() {
 # load needs the grant tables, for statements on accounts; its own session keeps all privileges.
 # A dump of a replica can end by starting the replication, which would contact the source.
 load() {
+	roll_back_xa || return
 	# shellcheck disable=SC2086
 	{ echo 'FLUSH PRIVILEGES;' && LC_ALL=C sed -E 's/^START (ALL )?(SLAVE|REPLICA)S?;$//' replay.sql || echo 'SIGNAL SQLSTATE "45000";'; } |
 		ask -NB $client_options >loaded

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -19,7 +18,6 @@ type Logs struct {
 	Sequence   *logs.Sequence // for an undo: those of its server
 	HasBackups bool
 	Backup     string // the one that the request names, "" if none; Found then has only the logs of its server
-	Unread     string // a clause about logs in a format that is not supported, "" if there are none
 	// ForUndo also chooses the data directory of the only server, which has the definitions of its tables.
 	ForUndo    bool
 	HasSeqnos  bool            // the selection is in seqnos, which only the files of a Galera node have
@@ -78,9 +76,6 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 	} else if named != nil && named.Kind != backups.Copy { // a copy may be the node whose cache is meant
 		l.Backup = named.Name
 	}
-	if unread := f.UnreadLogs(ctx); unread != nil && !hasCache {
-		l.Unread = unread.Text
-	}
 	if len(l.Found) > 0 && l.ForUndo {
 		var err error
 		if l.Sequence, err = f.ForUndo(ctx, l.Found, l.From); err != nil {
@@ -88,13 +83,7 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 		}
 		l.Found = l.Sequence.Files()
 	}
-	if len(l.Found) == 0 && l.Unread != "" {
-		return c.finish(ctx)
-	}
 	if len(l.Found) > 0 {
-		if l.Unread != "" {
-			c.note(analyze.Warning, l.Found[0].Directory(), "%s", l.Unread)
-		}
 		if l.ForUndo && len(servers) == 1 {
 			return l.chooseServer(ctx, c, servers[0])
 		}

@@ -269,7 +269,7 @@ func whyNoPosition(b *backups.Backup) string {
 	if b.StatedGTIDs() != "" {
 		return "no binary log continues the GTID set of the backup, " + b.StatedGTIDs()
 	}
-	return "the backup states no position in the binary log; for a dump that takes --master-data=2"
+	return "the backup states no position in the binary log; for a dump that takes --master-data=2" + logs.PositionCaveat(b.Server)
 }
 
 func shortfall(ctx context.Context, p *backups.Point, f *backups.Folder) string {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
@@ -56,10 +57,12 @@ func (r *Result) folderNotes() (texts []string) {
 	folder := r.Backups
 	if p := folder.Newest; p != nil && p.Caveat == "" && p.LogFile+p.GTIDs == "" {
 		// Its logs may still be on the server, and are needed only after an accident.
-		isDump := slices.ContainsFunc(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup && b.Kind == string(backups.Dump) })
-		if isDump || len(folder.Logs) > 0 {
-			texts = append(texts, p.Backup+" records no position in the binary log, so no log can be applied to it"+
-				prose.If(isDump, "; mariadb-dump and mysqldump need --master-data=2 for that"))
+		dump := slices.IndexFunc(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup && b.Kind == string(backups.Dump) })
+		text := p.Backup + " records no position in the binary log, so no log can be applied to it"
+		if dump >= 0 {
+			texts = append(texts, text+"; mariadb-dump and mysqldump need --master-data=2 for that"+logs.PositionCaveat(folder.Entries[dump].Server))
+		} else if len(folder.Logs) > 0 {
+			texts = append(texts, text)
 		}
 	}
 	if encrypted := r.encryptedSeries(); len(encrypted) > 0 {

@@ -192,7 +192,7 @@ func (e *Entry) classify() {
 		e.OtherProduct = sqldump.OtherProduct(readHead(e.In.FS(), e.Member))
 		e.Kind = Other
 		e.Defect = limit(fmt.Errorf("it is a dump of %s, which lastwrite cannot check", cmp.Or(e.OtherProduct, "another product")))
-	case source.LogContent, source.InnoDBLogContent:
+	case source.LogContent:
 		e.Kind = BinaryLog
 	case source.MixedStreamContent:
 		const text = "the messages of the backup tool are mixed into the stream, so mbstream cannot unpack it; remove 2>&1 from the backup job"

@@ -36,6 +36,11 @@ func (e *Entry) Read(ctx context.Context, use func(content io.Reader, compressio
 	return use(content, compressions)
 }
 
+// KeepTemporarily writes content into a temporary file, which the tree has as source.StreamName until it is closed.
+func (in *Input) KeepTemporarily(content io.Reader, name string) (*source.Tree, error) {
+	return source.OpenReader(content, name, source.Options{TempDir: in.options.Source.TempDir, KeepCompressed: true})
+}
+
 // A splitFile reads the parts of a file one after the other.
 type splitFile struct {
 	current fs.File

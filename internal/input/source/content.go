@@ -24,7 +24,6 @@ const (
 	DumpContent
 	LogContent       // a binary log
 	OtherDumpContent // the dump of another product than MariaDB or MySQL
-	InnoDBLogContent // a binary log of binlog_storage_engine=innodb
 )
 
 // maxFirstBlock is more than any compression needs for the first block of its content.
@@ -99,7 +98,7 @@ func binaryContentOf(head []byte) Content {
 	case bytes.HasPrefix(head, []byte("\xfebin")), bytes.HasPrefix(head, []byte("\xfdbin")):
 		return LogContent
 	case bytes.HasPrefix(head, []byte("\xfe\xfe\x0d\x01")): // MariaDB/server storage/innobase/include/fsp_binlog.h IBB_MAGIC
-		return InnoDBLogContent
+		return LogContent
 	case encryption(head).What != "":
 		return EncryptedContent
 	}

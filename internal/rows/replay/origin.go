@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -50,8 +51,22 @@ func (o Origin) mark() string {
 		return "the server UUID " + o.ServerUUID
 	case o.IsMySQL && o.GTID != "":
 		return "the GTIDs of the source"
+	case o.hasOnlyGTID():
+		return "the GTID " + o.firstGTID()
 	}
 	return fmt.Sprintf("the log position %s:%d", o.Log, o.End)
+}
+
+func (o Origin) hasQueryableState() bool {
+	return !o.IsMySQL && logs.Offset{Log: o.Log}.HasQueryableState()
+}
+
+// hasOnlyGTID reports whether no statement can compare MariaDB's GTID with its position.
+func (o Origin) hasOnlyGTID() bool { return !o.IsMySQL && !o.hasQueryableState() && o.GTID != "" }
+
+func (o Origin) firstGTID() string {
+	gtid, _, _ := strings.Cut(o.GTID, ",")
+	return gtid
 }
 
 // Checks returns statements of which one fails on another server. They change nothing.
@@ -83,7 +98,7 @@ func (o Origin) checks(isExempt, reason string) []string {
 			quoteText(o.Cluster), prose.Either(o.IsMySQL, "performance_schema", "information_schema")))
 	}
 	hasOnlyPosition := o.Log != "" && o.GTID == "" && o.Cluster == "" && o.ServerUUID == ""
-	readsEvent := o.IsMySQL && hasOnlyPosition
+	readsEvent := !o.hasQueryableState() && hasOnlyPosition
 	switch {
 	case o.ServerUUID != "": // a promoted replica has it among its GTIDs
 		accept("TRUE", "LOCATE("+quoteText(o.ServerUUID)+", CONCAT(@@server_uuid, ',', @@GLOBAL.gtid_executed)) > 0")
@@ -112,7 +127,7 @@ func prepared(expression string) []string {
 // BINLOG_GTID_POS is NULL if the log is missing, or no event starts there (measured with MariaDB 10.11).
 func (o Origin) mariaDBCondition() string {
 	state := fmt.Sprintf("BINLOG_GTID_POS(%s, %d)", quoteText(o.Log), o.End)
-	gtid, _, _ := strings.Cut(o.GTID, ",")
+	gtid := o.firstGTID()
 	var domain, author uint32
 	var number uint64
 	if _, err := fmt.Sscanf(gtid, "%d-%d-%d", &domain, &author, &number); err != nil {
@@ -121,11 +136,14 @@ func (o Origin) mariaDBCondition() string {
 
 	// The writer's primary, or its promoted replica, has the transaction at another position.
 	reached := fmt.Sprintf("REGEXP_SUBSTR(CONCAT(',', @@gtid_binlog_state, ',', @@gtid_slave_pos), '(?<=,%d-%d-)[0-9]+')", domain, author)
-	return fmt.Sprintf("FIND_IN_SET(%s, %s) OR @@server_id <> %d AND CAST(CONCAT('0', %s) AS UNSIGNED) >= %d",
-		quoteText(gtid), state, cmp.Or(o.ServerID, author), reached, number)
+	hasGTID := fmt.Sprintf("CAST(CONCAT('0', %s) AS UNSIGNED) >= %d", reached, number)
+	if o.hasOnlyGTID() {
+		return hasGTID
+	}
+	return fmt.Sprintf("FIND_IN_SET(%s, %s) OR @@server_id <> %d AND %s", quoteText(gtid), state, cmp.Or(o.ServerID, author), hasGTID)
 }
 
-// eventChecks is for MySQL without GTIDs, where no function reads a log. SHOW fails if the log is missing, or no event starts
+// eventChecks is for a position without GTIDs, where no function reads a log. SHOW fails if the log is missing, or no event starts
 // at the offset (measured with MySQL 8.4). Its error cannot have our text, so that is printed first.
 func (o Origin) eventChecks(isExempt, reason string) []string {
 	hint := "lastwrite: an error of SHOW BINLOG EVENTS means that " + reason

@@ -28,8 +28,8 @@ func TestNoCommandPassesWhatItCannotReplay(t *testing.T) {
 		{"fragmented-update-in-a-replay", []string{"transactions"}, 0, `shop.docs: 6 updated`},
 		{"fragmented-delete-within-an-undo", []string{"undo", "--from", "0-1-13", "--to", "0-1-15", "--out", "OUT"}, 0, `1 +0 +0  shop.docs`},
 		{"fragmented-delete-within-an-undo", []string{"undo", "--at", "0-1-13", "--out", "OUT"}, 0, `changes of 10 rows`},
-		{"logs-in-innodb-follow-the-backups", []string{"dump", "--table", "shop.orders", "--until", "end"}, 4, `binlog-000003.ibb cannot be read`},
-		{"logs-in-innodb-follow-the-backups", []string{"undo", "--at", "0-1-10", "--out", "OUT"}, 4, `binlog-000003.ibb cannot be read`},
+		{"logs-in-innodb-follow-the-backups", []string{"dump", "--table", "shop.orders", "--until", "end"}, 0, `Then 102 row changes`},
+		{"logs-in-innodb-follow-the-backups", []string{"undo", "--at", "0-1-10", "--out", "OUT"}, 0, `the server has the GTID 0-1-10`},
 	} {
 		t.Run(c.name+" "+c.args[0], func(t *testing.T) {
 			t.Parallel()

@@ -26,6 +26,7 @@ const (
 	WriteRowsV1Type       Type = 23
 	DeleteRowsV1Type      Type = 25
 	IncidentType          Type = 26
+	IgnorableType         Type = 28
 	RowsQueryType         Type = 29 // MySQL: the original statement
 	WriteRowsType         Type = 30
 	DeleteRowsType        Type = 32

@@ -92,8 +92,9 @@ func printGroupHint(p invocation.Printer, list *shapes.List) {
 // pathsWithBackup returns the paths for a command that needs a backup, with the word BACKUP if they have none.
 func pathsWithBackup(o *invocation.ExtractOptions, binlogs *choice.Logs, args []string) string {
 	input := recovery.Words(args)
-	if last := binlogs.Found[len(binlogs.Found)-1]; binlogs.AreOfCopy && last.In.Archive == nil { // MariaDB 11.8 has a file LOG.idx beside each log
-		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), logs.SeriesOf(last.Name)+".")}) + "*[0-9]"
+	if last := binlogs.Found[len(binlogs.Found)-1]; binlogs.AreOfCopy && last.In.Archive == nil {
+		prefix, pattern := last.Glob()
+		input = "BACKUP " + recovery.Words([]string{path.Join(last.Directory(), prefix) + prose.If(prefix == "", "/")}) + pattern
 	} else if !binlogs.HasBackups {
 		input = "BACKUP " + input
 	}

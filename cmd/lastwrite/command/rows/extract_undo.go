@@ -80,8 +80,6 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 		p, flush := listOutput(env)
 		defer flush()
 		return listLogs(ctx, p, &binlogs, from, to, args, o)
-	case binlogs.Unread != "":
-		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(binlogs.Unread)}
 	case binlogs.HasPlaces:
 		return invocation.Usage("a position or a GTID needs the binary logs: pass their files too. For the cache of a Galera node, --from and --to take seqnos")
 	}

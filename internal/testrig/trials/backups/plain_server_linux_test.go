@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 // A plainServer is a MariaDB or MySQL with row events and otherwise default settings.
@@ -43,7 +45,8 @@ func startPlainServer(t *testing.T, program string, extra ...string) *plainServe
 	out, err := initialize.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
-	s.options = append(append(options, "--skip-networking", "--socket="+s.path("s"), "--log-bin=bin", "--binlog-format=ROW", "--server-id=1"), extra...)
+	logging := "--log-bin" + prose.If(!slices.Contains(extra, inInnoDB), "=bin") // .ibb logs have a fixed name
+	s.options = append(append(options, "--skip-networking", "--socket="+s.path("s"), logging, "--binlog-format=ROW", "--server-id=1"), extra...)
 	t.Cleanup(func() { s.stop(t) })
 	s.start(t)
 	return s

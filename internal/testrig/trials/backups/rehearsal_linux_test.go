@@ -5,7 +5,6 @@ package backups
 import (
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -58,7 +57,7 @@ func TestRehearsals(t *testing.T) {
 			connections := l.connections(t)
 			out := l.must(t, "%[1]s ./lastwrite restore backup --until %s --rehearse && %[1]s sh rehearse.sh --keep", asUser, point)
 			t.Log(out)
-			kept := regexp.MustCompile(`To connect:\n  (.*)\nTo end it.*\n  (.*)\n`).FindStringSubmatch(out)
+			kept := keptRehearsal.FindStringSubmatch(out)
 			require.NotNil(t, kept)
 			got, _ := l.sh(t, "%s %s -NBe '%s'", asUser, kept[1], rehearsedChecksums)
 			l.must(t, "%s %s", asUser, kept[2])
