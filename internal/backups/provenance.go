@@ -54,6 +54,14 @@ func (p *Point) describeBackup() string {
 	return b.Name + " of " + DescribeTime(b.Time)
 }
 
+// OpenEnd is that of the last log, unless the point has reached its target or a gap.
+func (p *Point) OpenEnd(ctx context.Context) string {
+	if p.Reached || p.Gap != nil || len(p.run) == 0 {
+		return ""
+	}
+	return p.run.Last().OpenEnd(ctx)
+}
+
 func (p *Point) describeLogs() string {
 	r := &p.Replay
 	if r.Transactions == 0 {

@@ -141,3 +141,18 @@ func (c *inInnoDB) readPage(ctx context.Context, find func(*io.SectionReader) ib
 	}
 	return find(content)
 }
+
+// OpenEnd says that the file may lack committed transactions, and is "" if nothing suggests that. InnoDB makes an .ibb log durable
+// through its redo log, and writes the last page later (MariaDB/server storage/innobase/fsp/fsp_binlog.cc flush_one_page).
+func (l *Log) OpenEnd(ctx context.Context) string {
+	if l.format != innoDBFormat {
+		return ""
+	}
+
+	// FLUSH BINARY LOGS leaves an open file too, with only a header and the GTIDs.
+	end := l.ending(ctx)
+	if !end.isInUse || !l.hasTransaction && end.offset < 2*ibb.PageSize {
+		return ""
+	}
+	return l.Name + " was still open, so it may lack the newest commits. To get them, run FLUSH BINARY LOGS on the server, after a crash on a copy"
+}

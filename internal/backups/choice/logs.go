@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -84,6 +85,10 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 		l.Found = l.Sequence.Files()
 	}
 	if len(l.Found) > 0 {
+		last := l.Found[len(l.Found)-1]
+		if doubt := last.OpenEnd(ctx); doubt != "" {
+			c.note(analyze.Warning, last.Directory(), "%s", doubt)
+		}
 		if l.ForUndo && len(servers) == 1 {
 			return l.chooseServer(ctx, c, servers[0])
 		}

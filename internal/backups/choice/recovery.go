@@ -127,7 +127,7 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 		describeContent(ctx, p, server, in.BackupSet)
 		c.describeVerdict(p.Backup, in.BackupSet)
 		c.noteSkipped(p.Backup)
-		c.notePoint(p)
+		c.notePoint(ctx, p)
 		if s := p.Backup.Summary; s != nil && len(s.Omissions) > 0 {
 			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
 		}
@@ -200,7 +200,7 @@ func isComparedWithServer(b *backups.Backup) bool {
 	return b.System() == "galera" || b.System() == "cowsql"
 }
 
-func (c *chooser) notePoint(p *backups.Point) {
+func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
 	b := p.Backup
 	where := c.folder.List.Paths[b.Argument].Path
 	if b.Kind == backups.Copy && c.Copies == backups.ByName {
@@ -227,7 +227,7 @@ func (c *chooser) notePoint(p *backups.Point) {
 	if since := p.DataTime(); since.Estimate().Before(p.Time().Estimate()) {
 		c.note(analyze.Warning, where, "its data is that of %s: the position has not advanced since, as on a stopped replica", backups.DescribeTime(since))
 	}
-	for _, caveat := range []string{p.Caveat(), p.Junction()} {
+	for _, caveat := range []string{p.Caveat(), p.Junction(), p.OpenEnd(ctx)} {
 		if caveat != "" {
 			c.note(analyze.Warning, where, "%s", caveat)
 		}

@@ -212,6 +212,10 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		t.Shortfall = shortfall(ctx, t.Point, f)
 	}
 
+	if doubt := t.Point.OpenEnd(ctx); doubt != "" {
+		c.note(analyze.Warning, t.Point.Backup.Path, "%s", doubt)
+	}
+
 	b := t.Point.Backup
 	if b.WasMadeWithoutLock(ctx) {
 		t.Refusal = b.Name + " was made with --no-lock, so its rows need not be those of its position in the binary log"

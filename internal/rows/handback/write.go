@@ -116,7 +116,7 @@ func (x *Extraction) Write(ctx context.Context, dir string, f Format) (_ *Summar
 
 // refuseLoad makes the finished replay fail before its first change. Any tenant can choose a name or a statement that ends it early.
 func (w *writer) refuseLoad() error {
-	missing := fmt.Sprintf("what summary.txt lists from seqno %d on", w.summary.UnsafeSeqno)
+	missing := "what summary.txt lists from " + prose.Seqno(w.summary.UnsafeSeqno) + " on"
 	return w.outputs.prepend(ReplayFiles+".sql", sqlout.MySQL.RefuseAsPartial(missing))
 }
 

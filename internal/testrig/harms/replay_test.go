@@ -46,3 +46,19 @@ func TestNoCommandPassesWhatItCannotReplay(t *testing.T) {
 		})
 	}
 }
+
+// The incremental backup has copied its .ibb log while that was open, as a copy of a data directory does.
+func TestAnOpenInnoDBLogMayLackCommits(t *testing.T) {
+	t.Parallel()
+	backup := filepath.Join(fixtures.Unpack(t, "cases/backups/logs-in-innodb-follow-the-backups"), "backup")
+	full, first, open := filepath.Join(backup, "full"), filepath.Join(backup, "binlog-000000.ibb"), filepath.Join(backup, "inc1/binlog-000001.ibb")
+	const warning = `binlog-000001.ibb\s+was\s+still\s+open`
+
+	for _, command := range [][]string{{"transactions"}, {"restore", full}, {"dump", full, "--table", "shop.orders", "--until", "end"}} {
+		_, stdout, messages := cli.Run(t, append(command, first, open)...)
+		assert.Regexp(t, warning, string(stdout)+messages, command[0])
+	}
+
+	_, stdout, messages := cli.Run(t, "restore", backup)
+	assert.NotContains(t, string(stdout)+messages, "FLUSH BINARY LOGS")
+}

@@ -248,7 +248,7 @@ func printReplay(p invocation.Printer, s *handback.Summary, format handback.Form
 		para(p, 0, "%s.binlog checks neither its server nor the old rows, so it overwrites newer values.", handback.ReplayFiles)
 	}
 	if s.UnsafeSeqno != 0 {
-		para(p, 0, "The client loads nothing, because seqno %d cannot be replayed. To load what precedes it, give it this option:", s.UnsafeSeqno)
+		para(p, 0, "The client loads nothing, because %s cannot be replayed. To load what precedes it, give it this option:", prose.Seqno(s.UnsafeSeqno))
 		p.Line("  %s", sqlout.MySQL.PartialOption())
 	} else if !s.Complete() && format != handback.BinlogOnly {
 		printPartialLoad(p, "replay")
