@@ -149,6 +149,12 @@ func (l *Log) OpenEnd(ctx context.Context) string {
 		return ""
 	}
 
+	// In a data directory, even the first page of the next file may be unwritten.
+	if !l.IsArchived {
+		return "a running or crashed server may not have written its newest commits to the .ibb files. " +
+			"To get them, first run FLUSH BINARY LOGS on it, after a crash on a copy"
+	}
+
 	// FLUSH BINARY LOGS leaves an open file too, with only a header and the GTIDs.
 	end := l.ending(ctx)
 	if !end.isInUse || !l.hasTransaction && end.offset < 2*ibb.PageSize {

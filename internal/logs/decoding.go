@@ -25,7 +25,7 @@ func (r *Replay) FilterNotes() (notes []string) {
 			"but in a plain pipe from mariadb-binlog or mysqlbinlog it runs as SQL")
 	}
 	if table := r.Filters.Fragmented; table != nil {
-		notes = append(notes, "the logs have fragmented row events of "+DescribeObject(*table)+". lastwrite restore replays all rows, "+
+		notes = append(notes, "the logs have fragmented row events of "+DescribeObject(*table)+", and perhaps of other tables. lastwrite restore replays all rows, "+
 			"but a plain pipe from mariadb-binlog loses some without an error")
 	}
 	return notes

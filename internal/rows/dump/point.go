@@ -86,6 +86,12 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	objects, objectNotes := j.laterObjects()
 	j.leftOut = firstLeftOut(nil, objects) // the plan has refused such tables
 	out := j.begin(w)
+
+	// The live values do not show a row that was inserted and deleted in a gap, so the undo would bring it back.
+	if j.Plan.IsUndo() && j.Plan.Later.Damage != "" {
+		out.sql("%s", j.dialect.RefuseUnlessAllowed("the logs after the mistake have a gap"))
+	}
+
 	summary := j.newSummary()
 	summary.Header.Notes = nil
 	load := func(origin pointintime.Name, part pointintime.Part, relocate func(string) string) error {

@@ -80,6 +80,22 @@ func TestUntilRefusesGapsAndDamage(t *testing.T) {
 	}
 }
 
+func TestAnUndoBeforeAGapLoadsOnlyOnRequest(t *testing.T) {
+	t.Parallel()
+	dir, out := copyOfShop(t), filepath.Join(t.TempDir(), "undo")
+	list, _ := run(t, 0, "transactions", dir)
+	at := pointBefore(t, list, "DELETE FROM customers")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "bin.000006"), []byte("not a log"), 0o600))
+
+	summary, _ := run(t, 1, "undo", dir, "--at", at, "--out", out)
+	assert.Regexp(t, `GAP: [^:]*loads\s+nothing`, summary)
+	sql, err := os.ReadFile(filepath.Join(out, "undo.sql"))
+	require.NoError(t, err)
+	head, _, _ := strings.Cut(string(sql), "\nCREATE ")
+	assert.Regexp(t, `@lastwrite_allow_partial.*nothing was loaded`, head)
+	assert.NotContains(t, stagedUndo(t), "nothing was loaded")
+}
+
 func TestAPositionInTwoDifferentLogsIsAmbiguous(t *testing.T) {
 	t.Parallel()
 	dir := copyOfShop(t)

@@ -200,7 +200,7 @@ func (s *UndoSummary) Places(seqnos []int64) string {
 // Complete reports whether the script reverses the entire selection.
 func (s *UndoSummary) Complete() bool {
 	if s.Staged != nil {
-		return len(s.Staged.Warnings)+len(s.Gaps) == 0 && s.Staged.Rewritten == 0
+		return len(s.Staged.Warnings)+len(s.Gaps) == 0 && s.Staged.Rewritten == 0 && s.Staged.Later.Damage == ""
 	}
 	return s.Rows > 0 && len(s.Withheld)+len(s.Irreversible)+len(s.Gaps) == 0
 }

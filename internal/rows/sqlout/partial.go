@@ -31,6 +31,11 @@ func (d Dialect) RefuseAsPartial(missing string) string {
 	return d.failUnless(d.isPartialAllowed(), message("nothing was loaded; "+AllowPartial+" loads all but "+missing))
 }
 
+// RefuseUnlessAllowed is RefuseAsPartial for SQL that is whole, but made of incomplete input.
+func (d Dialect) RefuseUnlessAllowed(reason string) string {
+	return d.failUnless(d.isPartialAllowed(), message("nothing was loaded: "+reason+"; "+AllowPartial+" accepts that"))
+}
+
 func (d Dialect) isPartialAllowed() string {
 	if d == SQLite { // its shell binds NULL to a parameter that is not set
 		return allowVariable + " IS 1"

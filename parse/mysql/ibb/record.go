@@ -50,6 +50,8 @@ type cursor struct {
 	kind   byte // of the current record
 	isLast bool // its current chunk is its last
 	data   []byte
+
+	isAfterPadding bool // that was the last chunk
 }
 
 func newCursor(files Files) *cursor { return &cursor{files: files, page: make([]byte, PageSize)} }
@@ -117,7 +119,7 @@ func (c *cursor) chunk() (byte, error) {
 		return 0, c.wrong("a chunk within its page", fmt.Sprintf("%d bytes", end))
 	}
 
-	c.data = rest[chunkHeader:end]
+	c.data, c.isAfterPadding = rest[chunkHeader:end], kindOf(rest[0]) == paddingRecord
 	if c.next.offset += int64(end); end == len(rest) { // the server states that position as the start of the next page
 		c.skipPadding()
 	}
@@ -145,8 +147,7 @@ func (c *cursor) fill() error {
 			return io.EOF
 		}
 		if c.skipPadding(); c.next.offset >= c.size {
-			c.next = place{c.next.file + 1, PageSize}
-			if _, err := c.loadHeader(c.next.file); err != nil {
+			if err := c.enterNextFile(); err != nil {
 				return err
 			}
 		}
@@ -164,6 +165,26 @@ func (c *cursor) fill() error {
 		}
 	}
 	return nil
+}
+
+// enterNextFile continues a record. Only FLUSH BINARY LOGS shortens a file, after padding. After any other cut, the next file
+// would supply the rest of another record.
+func (c *cursor) enterNextFile() error {
+	allocated, err := c.loadHeader(c.next.file)
+	if err != nil {
+		return err
+	}
+	if c.size < allocated && !c.isAfterPadding {
+		return truncatedAt(place{c.next.file, c.size})
+	}
+
+	c.next = place{c.next.file + 1, PageSize}
+	_, err = c.loadHeader(c.next.file)
+	return err
+}
+
+func truncatedAt(at place) error {
+	return &damageError{parse.Damage{File: Name(at.file), Offset: at.offset, Kind: parse.Truncated, Want: "more pages", Got: "the end of the file"}}
 }
 
 // numbers reads compressed integers. The lowest 3 bits of each count its further bytes, and 7 means 8 (MariaDB/server mysys/my_compr_int.cc).

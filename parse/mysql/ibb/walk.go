@@ -275,5 +275,5 @@ func (w *walk) explainEnd(allocated int64) error {
 }
 
 func (w *walk) truncated() error {
-	return &damageError{parse.Damage{File: Name(w.number), Offset: w.Offset, Kind: parse.Truncated, Want: "more pages", Got: "the end of the file"}}
+	return truncatedAt(place{w.number, w.Offset})
 }

@@ -182,6 +182,15 @@ func TestTransactionInTwoFiles(t *testing.T) {
 	require.NoError(t, err)
 	assert.Empty(t, all)
 	assert.True(t, end.IsInUse)
+
+	// By its header, the first file had one more page. So the rest in the next file is that of another record.
+	binary.LittleEndian.PutUint64(logs[0][24:], 3)
+	copy(logs[0], pageWith(logs[0][:pageData]))
+	all, end, err = logs.walk(t, 0)
+	require.NoError(t, err)
+	assert.Empty(t, all)
+	require.NotNil(t, end.Damage)
+	assert.Equal(t, Name(0), end.Damage.File)
 }
 
 // FuzzWalk gives pages of any content their checksums.

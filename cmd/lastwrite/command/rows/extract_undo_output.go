@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/shapes"
+	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -178,7 +179,11 @@ func printStagedUndo(p invocation.Printer, s *handback.UndoSummary, file func(na
 		para(p, 0, "WARNING: %s.", warning)
 	}
 	para(p, 0, "%s", s.InLogs.Origin.Describe())
-	if s.EndsWithError() {
+	if gap := s.Staged.Later.Damage; gap != "" {
+		para(p, 0, "GAP: %s. The undo could bring back a row that was deleted there, so the client loads nothing. "+
+			"Pass the complete logs, or accept that with this option:", gap)
+		p.Line("  %s", sqlout.MySQL.PartialOption())
+	} else if s.EndsWithError() {
 		printPartialLoad(p, "undo")
 	}
 	para(p, 0, "On Galera, if the load ends with ERROR 1213, continue with %s.", file(handback.RetryFile))
