@@ -54,12 +54,12 @@ func (p *Point) describeBackup() string {
 	return b.Name + " of " + DescribeTime(b.Time)
 }
 
-// OpenEnd is that of the last log, unless the point has reached its target or a gap.
-func (p *Point) OpenEnd(ctx context.Context) string {
+// LastLog returns the log at whose end the point is, nil if it has reached its target or a gap.
+func (p *Point) LastLog() *logs.Log {
 	if p.Reached || p.Gap != nil || len(p.run) == 0 {
-		return ""
+		return nil
 	}
-	return p.run.Last().OpenEnd(ctx)
+	return p.run.Last()
 }
 
 func (p *Point) describeLogs() string {

@@ -85,10 +85,7 @@ func (l *Logs) Choose(ctx context.Context, list *pathlist.List, r Request) (*Cho
 		l.Found = l.Sequence.Files()
 	}
 	if len(l.Found) > 0 {
-		last := l.Found[len(l.Found)-1]
-		if doubt := last.OpenEnd(ctx); doubt != "" {
-			c.note(analyze.Warning, last.Directory(), "%s", doubt)
-		}
+		c.noteOpenEnd(ctx, l.Found[len(l.Found)-1])
 		if l.ForUndo && len(servers) == 1 {
 			return l.chooseServer(ctx, c, servers[0])
 		}
@@ -142,4 +139,14 @@ func (l *Logs) chooseServer(ctx context.Context, c *chooser, server *pathlist.En
 		c.Inputs = append(c.Inputs, server.In)
 	}
 	return c.finish(ctx)
+}
+
+// noteOpenEnd warns if the last log may lack committed transactions. last may be nil.
+func (c *chooser) noteOpenEnd(ctx context.Context, last *logs.Log) {
+	if last == nil {
+		return
+	}
+	if doubt := last.OpenEnd(ctx); doubt != "" {
+		c.note(analyze.Warning, last.Directory(), "%s", doubt)
+	}
 }

@@ -227,7 +227,8 @@ func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
 	if since := p.DataTime(); since.Estimate().Before(p.Time().Estimate()) {
 		c.note(analyze.Warning, where, "its data is that of %s: the position has not advanced since, as on a stopped replica", backups.DescribeTime(since))
 	}
-	for _, caveat := range []string{p.Caveat(), p.Junction(), p.OpenEnd(ctx)} {
+	c.noteOpenEnd(ctx, p.LastLog())
+	for _, caveat := range []string{p.Caveat(), p.Junction()} {
 		if caveat != "" {
 			c.note(analyze.Warning, where, "%s", caveat)
 		}

@@ -212,9 +212,7 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		t.Shortfall = shortfall(ctx, t.Point, f)
 	}
 
-	if doubt := t.Point.OpenEnd(ctx); doubt != "" {
-		c.note(analyze.Warning, t.Point.Backup.Path, "%s", doubt)
-	}
+	c.noteOpenEnd(ctx, t.Point.LastLog())
 
 	b := t.Point.Backup
 	if b.WasMadeWithoutLock(ctx) {

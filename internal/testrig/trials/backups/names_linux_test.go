@@ -211,6 +211,9 @@ func (r *namesRound) pasteReplayLine() {
 	}
 
 	empty(r.T, r.target.db)
+	if r.target.isMySQL() { // 9.6 has GTIDs by default, and would skip those of an earlier round
+		r.target.run(r.T, "RESET BINARY LOGS AND GTIDS")
+	}
 	newHostileSite(r.T, r.target.path("s"), nil)
 	r.mustSh(`mariadb() { command mariadb --no-defaults -uroot -S "$socket" "$@"; }; mysql() { command mysql --no-defaults -uroot -S "$socket" "$@"; }; `+line[0],
 		r.target.path("s"))
