@@ -244,7 +244,7 @@ func (t *inspection) add(e *binlog.Event, table *tableMap, d *decoder) error {
 			t.statements = append(t.statements, bytes.Clone(s.Text))
 			t.parsed, t.isMySQL = append(t.parsed, ddl.Parse(string(s.Text), s.Database)), !d.outputFormat().IsMariaDB()
 		}
-		if err := replay.CheckStatement(&s); err != nil {
+		if err := replay.CheckForServer(&s, d.outputFormat()); err != nil {
 			t.notRendered = err
 		}
 	case e.Type == binlog.TableMapType:

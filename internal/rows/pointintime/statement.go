@@ -50,7 +50,7 @@ func (s *schema) statement(st *rowlog.Statement, e *binlog.Event) {
 	}
 
 	p := l.parsed
-	switch err := replay.CheckStatement(st); {
+	switch err := replay.CheckForServer(st, s.format); {
 	case err != nil:
 		l.unsafe = "cannot be replayed (" + err.Error() + ")"
 	case l.hasUnclearQuotes:

@@ -128,6 +128,19 @@ func TestStatements(t *testing.T) {
 	}
 }
 
+func TestMySQLCannotPrepareAProgram(t *testing.T) {
+	for text, isRefused := range map[string]bool{
+		"CREATE TRIGGER `a$$` BEFORE UPDATE ON t FOR EACH ROW SET NEW.a = 1":          true,
+		"CREATE TRIGGER a BEFORE UPDATE ON t FOR EACH ROW BEGIN\nSET NEW.a = 1;\nEND": false,
+		"CREATE TABLE `a$$` (a INT)": false,
+	} {
+		st, err := rowlog.ParseStatement(statement("", text))
+		require.NoError(t, err)
+		assert.Equal(t, isRefused, CheckForServer(&st, rowlog.DefaultFormat(true)) != nil, text)
+		assert.NoError(t, CheckForServer(&st, rowlog.DefaultFormat(false)), text)
+	}
+}
+
 // FuzzStatement: a backslash, with which commands of the client start, is never outside of a comment.
 func FuzzStatement(f *testing.F) {
 	f.Add("\x05\x06+05:30\x00\x00\x00\x00\x01", "CREATE TABLE t (a INT DEFAULT '\\\\') -- x")

@@ -39,6 +39,26 @@ func CheckStatement(st *rowlog.Statement) error {
 	return nil
 }
 
+// CheckForServer is CheckStatement for the product of a format. MySQL cannot prepare the creation of a stored program (error 1295),
+// so there the client has to pass on its text.
+func CheckForServer(st *rowlog.Statement, f rowlog.Format) error {
+	if err := CheckStatement(st); err != nil || f.IsMariaDB() {
+		return err
+	}
+
+	session, _ := st.Session(false) // checked above
+	program := ddl.SchemaChange(st.Text, st.Database)
+	if program != nil && program.Defines() && program.IsStoredProgram() && needsPreparing(st.Text, sqltext.CharsetOf(session.ClientCollation)) {
+		return errors.New("the client of MySQL could misread its stored program")
+	}
+	return nil
+}
+
+func needsPreparing(text []byte, c sqltext.Charset) bool {
+	text = bytes.TrimRight(text, " \t\r\n;")
+	return !isVerbatim(text, c) || bytes.Contains(text, []byte("$$"))
+}
+
 func isPlainSavepoint(text []byte) bool {
 	return sqltext.IsPlain(text, sqltext.Unicode) && !bytes.ContainsRune(text, ';') && isOneStatement(text)
 }
@@ -143,7 +163,7 @@ func (s *SQL) text(text []byte, c sqltext.Charset, before string) {
 	const delimiter = "$$end$$"
 	text = bytes.TrimRight(text, " \t\r\n;")
 	switch {
-	case !isVerbatim(text, c) || bytes.Contains(text, []byte("$$")):
+	case needsPreparing(text, c):
 		s.Original(text)
 		s.w.WriteString("SET @statement = ")
 		s.w.Write(sqltext.AppendString(nil, text, sqltext.Opaque))
