@@ -26,10 +26,9 @@ Install stunnel (Debian: stunnel4) on every node. To transfer without encryption
 option_in() { say "$1" | sed -n "s/^--\(loose.\)*$2=//p" | tail -n 1 | grep .; }
 
 # find_program also looks below basedir, as the server does.
-find_program() (
-	PATH=$(option_in "$server_options" basedir || say /usr)/bin:$PATH
-	command -v "$1"
-)
+find_program() {
+	command -v "$(option_in "$server_options" basedir || say /usr)/bin/$1" || command -v "$1"
+}
 
 # wants_stunnel follows SSLMODE in MariaDB's scripts/wsrep_sst_rsync.sh. Its older versions do without encryption instead.
 wants_stunnel() (
