@@ -25,7 +25,7 @@ var nameDrills = flag.Int("name-drills", 0, "number of restores of sites with ho
 // all combinations of those two, a dump or a physical backup, and one server or a cluster.
 func TestHostileNamesOnHosts(t *testing.T) {
 	if *nameDrills == 0 {
-		t.Skip("set -name-drills")
+		t.Skip("it needs root and minutes on test hosts: set -name-drills")
 	}
 	t.Logf("seed %d", *seed)
 

@@ -48,7 +48,7 @@ type formatMark struct{ name, gtid, checksums string }
 // TestLogFormats compares each command that reads logs with the server's own checksums.
 func TestLogFormats(t *testing.T) {
 	if !*logFormats {
-		t.Skip("set -log-formats")
+		t.Skip("it needs MariaDB 12.3 or later in PATH: set -log-formats")
 	}
 	for name, option := range map[string]string{"classic": "--sync-binlog=1", "innodb": inInnoDB} {
 		t.Run(name, func(t *testing.T) {

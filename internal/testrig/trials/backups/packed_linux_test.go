@@ -153,7 +153,7 @@ func TestPackedEventsInWriteSets(t *testing.T) {
 	rounds, drawn := nameTrialRounds(t)
 	skipUnlessPacking(t)
 	if filepath.Base(*nameServer) == "mysqld" {
-		t.Skip("needs Galera")
+		t.Skip("MySQL has no write sets: name a MariaDB with -names-server")
 	}
 	target, program := startPlainServer(t, *nameServer), build.LocalProgramOr(t, *testedProgram)
 
