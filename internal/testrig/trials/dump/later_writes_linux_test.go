@@ -113,9 +113,18 @@ func TestLaterWritesAfterAMissingLog(t *testing.T) {
 	u.write("ROW", "UPDATE t SET paid = 2 WHERE id = 2; FLUSH BINARY LOGS; UPDATE t SET paid = 1 WHERE id = 2")
 	u.archive()
 
-	sql, screen := u.undo(start, start)
-	assert.Contains(t, screen, "gap")
-	u.sql(sql)
+	screen, messages, status := u.lastwrite("undo", "backup", "--from", start, "--to", start, "--out", "undo")
+	require.Equal(t, 1, status, screen+messages)
+	assert.Contains(t, screen, "GAP")
+	sql, err := os.ReadFile(filepath.Join(u.dir, "undo", "undo.sql"))
+	require.NoError(t, err)
+
+	// The missing log may have deleted any row, so the load needs the operator's consent.
+	output, err := u.plainClient(string(sql))
+	require.Error(t, err, output)
+	assert.Equal(t, "1\n1\n1\n", u.sql("SELECT paid FROM live.t ORDER BY id"))
+
+	u.sql("SET @lastwrite_allow_partial = 1;\n" + string(sql))
 	assert.Equal(t, "0\n1\n0\n", u.sql("SELECT paid FROM live.t ORDER BY id"))
 }
 
