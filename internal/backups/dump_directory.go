@@ -31,6 +31,7 @@ func (b *Backup) readDumpDirectory(ctx context.Context) error {
 		return err
 	}
 	b.Summary.Rows = map[sqldump.TableName]int64{}
+	defer b.Summary.Sort()
 	if isTabDirectory(files, b.Member) {
 		b.Layout = TabFiles
 		return b.readTabFiles(ctx, analyze.List(files, b.Member))
@@ -119,6 +120,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 			s.DatabaseNames = definition.DatabaseNames
 			name.Database = s.DatabaseNames[0]
 		}
+		s.Include(definition.Catalog, name)
 		contents := b.contentsOf(name.Database)
 		contents.Tables += definition.Application.Tables + definition.System.Tables
 		rowFile := table + ".txt" + suffix
@@ -201,7 +203,11 @@ func (b *Backup) readDefinition(ctx context.Context, table sqldump.TableName, fi
 		b.addRows(table, 0)
 	}
 	return b.readFile(ctx, file.Name, func(content io.Reader) error {
-		isWhole, err := mydumper.EndsWithStatement(content)
+		catalog, isWhole, err := mydumper.ReadDefinitions(content)
+		if !file.IsTable { // it is the stand-in of a view, or a stored program creates it
+			catalog.Shapes, catalog.Parents = nil, nil
+		}
+		b.Summary.Include(catalog, table)
 		if err == nil && !isWhole && file.IsTable {
 			return errors.New("it ends inside a statement")
 		}

@@ -55,7 +55,7 @@ func FromSQLDump(ctx context.Context, b *backups.Backup, selection *tables.Selec
 			s.addDumpedTable(f, t, continuesInLogs)
 		}
 	}
-	for _, o := range f.Objects {
+	for _, o := range f.Definitions {
 		if selection.Has(o.Name.Database, cmp.Or(o.Table, o.Name.Table)) {
 			s.addDumpedObject(f, o)
 		}
@@ -144,7 +144,7 @@ func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bo
 	}
 }
 
-func (s *Source) addDumpedObject(f *sqlFile, o *sqldump.Object) {
+func (s *Source) addDumpedObject(f *sqlFile, o *sqldump.Definition) {
 	d := definitionOf(o.Create)
 	if strings.Contains(f.Server, "MariaDB") && ddl.Parse(d.statement, "").HasComments { // the client would remove them, or end the statement in one
 		verbatim := d.script

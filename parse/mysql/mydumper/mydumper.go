@@ -128,11 +128,11 @@ func (d *Dump) readMetadata(fsys fs.FS, name string) error {
 	return lines.Err()
 }
 
-// EndsWithStatement reads the text of a file, and reports whether its last statement is complete.
-func EndsWithStatement(r io.Reader) (bool, error) {
+// ReadDefinitions reads a file without rows, and reports whether its last statement is complete.
+func ReadDefinitions(r io.Reader) (_ sqldump.Catalog, isWhole bool, err error) {
 	var end tail
-	_, err := io.Copy(&end, r)
-	return bytes.HasSuffix(bytes.TrimSpace(end), []byte(";")), err
+	summary, err := sqldump.Read(io.TeeReader(r, &end))
+	return summary.Catalog, bytes.HasSuffix(bytes.TrimSpace(end), []byte(";")), err
 }
 
 // A tail keeps the last bytes that were written.

@@ -257,6 +257,7 @@ func (p *parser) endSection() {
 func (p *parser) summarize() {
 	p.summarizeAppliedGTIDs()
 	p.summarizeOmissions()
+	p.Sort()
 	if p.HasSeveralPositions {
 		p.LogFile, p.LogOffset, p.GTIDs, p.GTIDSet = "", 0, "", ""
 	}

@@ -10,12 +10,12 @@ import (
 // An Index has all that a dump defines, without the rows. Its statements for tables name no database.
 type Index struct {
 	*Summary
-	Tables     []*Table
-	Objects    []*Object         // the views last, each after those that it uses
-	Collations map[string]string // of the databases that it creates, as clauses
+	Tables      []*Table
+	Definitions []*Definition     // the views last, each after those that it uses
+	Collations  map[string]string // of the databases that it creates, as clauses
 
 	tables  map[TableName]*Table
-	objects map[objectName]*Object
+	objects map[objectName]*Definition
 }
 
 // A Table is a table or a sequence in a dump.
@@ -31,8 +31,8 @@ type Table struct {
 	batches []batch
 }
 
-// An Object is a view, a trigger, a routine or an event.
-type Object struct {
+// A Definition creates a view, a trigger, a routine or an event.
+type Definition struct {
 	Kind   string // as ddl.Statement has it
 	Name   TableName
 	Table  string // of a trigger
@@ -48,11 +48,11 @@ func nameAt(p ddl.Place) TableName { return TableName{p.Database, p.Object} }
 
 // ReadIndex reads a dump to its end. With an error, the index is of the part before it.
 func ReadIndex(r io.Reader) (_ *Index, err error) {
-	x := &Index{Collations: map[string]string{}, tables: map[TableName]*Table{}, objects: map[objectName]*Object{}}
+	x := &Index{Collations: map[string]string{}, tables: map[TableName]*Table{}, objects: map[objectName]*Definition{}}
 	x.Summary, err = readWith(r, newSplitter(x.add))
 	x.Tables = slices.DeleteFunc(x.Tables, func(t *Table) bool { return x.tables[t.TableName] != t })
-	var views, others []*Object
-	for _, o := range x.Objects {
+	var views, others []*Definition
+	for _, o := range x.Definitions {
 		switch {
 		case x.objects[objectName{o.Kind, o.Name}] != o:
 		case o.Kind == "VIEW":
@@ -61,7 +61,7 @@ func ReadIndex(r io.Reader) (_ *Index, err error) {
 			others = append(others, o)
 		}
 	}
-	x.Objects = slices.Concat(others, ddl.InOrderOfUse(views, func(o *Object) (ddl.Name, []ddl.Name) {
+	x.Definitions = slices.Concat(others, ddl.InOrderOfUse(views, func(o *Definition) (ddl.Name, []ddl.Name) {
 		return ddl.NewName(o.Name.Database, o.Name.Table), ddl.Parse(o.Create.Text, o.Name.Database).Mentions
 	}))
 	return x, err
@@ -85,7 +85,7 @@ func (x *Index) add(s *Statement) {
 	case st.Kind == "TABLE" || st.Kind == "SEQUENCE" || st.Kind == "INDEX":
 		x.addSchemaChange(s, st)
 	case st.Verb == "CREATE" && (st.Kind == "VIEW" || st.IsStoredProgram()):
-		o := &Object{Kind: st.Kind, Name: nameAt(st.Places[0]), Create: *s}
+		o := &Definition{Kind: st.Kind, Name: nameAt(st.Places[0]), Create: *s}
 		if st.Kind == "TRIGGER" && len(st.Places) > 1 {
 			o.Table = st.Places[1].Object
 		}
@@ -96,7 +96,7 @@ func (x *Index) add(s *Statement) {
 			delete(x.tables, o.Name)
 		}
 		x.objects[objectName{o.Kind, o.Name}] = o
-		x.Objects = append(x.Objects, o)
+		x.Definitions = append(x.Definitions, o)
 	}
 }
 

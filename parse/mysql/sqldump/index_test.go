@@ -26,9 +26,9 @@ func TestReadIndex(t *testing.T) {
 	assert.Equal(t, []int{2, 1, 1}, []int{int(a.Rows), len(a.Finish), len(a.Constraints)})
 	assert.False(t, a.IsRewritten)
 	assert.Equal(t, Session{client: "'latin1'", connection: "'latin1'", mode: "'NO_AUTO_VALUE_ON_ZERO'", timeZone: "'+00:00'"}, a.Finish[0].Session)
-	require.Len(t, x.Objects, 3)
-	assert.Equal(t, "''", x.Objects[0].Create.Session.mode)
-	assert.Equal(t, []string{"a", "v", "w"}, []string{x.Objects[0].Table, x.Objects[1].Name.Table, x.Objects[2].Name.Table})
+	require.Len(t, x.Definitions, 3)
+	assert.Equal(t, "''", x.Definitions[0].Create.Session.mode)
+	assert.Equal(t, []string{"a", "v", "w"}, []string{x.Definitions[0].Table, x.Definitions[1].Name.Table, x.Definitions[2].Name.Table})
 
 	x, err = ReadIndex(strings.NewReader(export + "UPDATE a SET id = 3;\n"))
 	require.NoError(t, err)

@@ -78,37 +78,50 @@ func newSplitter(visit func(*Statement)) *splitter {
 // maxProgram is the most that is checked of a stored program: the default of max_allowed_packet in MySQL, and more than MariaDB's.
 const maxProgram = 64 << 20
 
-// read reads one statement with a function that reports whether it is entire.
-func (p *parser) read(isInsert bool, readStatement func() bool) {
+// readInsertStatement reads the INSERT that begins with a line.
+func (p *parser) readInsertStatement(line []byte) {
 	p.hasStatements = true
-	isProgram := !isInsert && p.delimiter != ";"
-	if p.splitter == nil && !isProgram {
-		p.check(readStatement())
+	if p.splitter == nil {
+		p.check(p.readInsert(line))
 		return
 	}
 
+	rowsBefore, start := p.rows, p.in.mark()
+	p.in.startCapture(HeadSize)
+	isEntire := p.readInsert(line)
+	captured := p.in.endCapture()
+	if p.check(isEntire); isEntire {
+		p.splitter.current.IsUnsafe = false
+		p.show(clientText(captured, p.delimiter), start, p.rows-rowsBefore, false)
+	}
+}
+
+// readOtherStatement reads the statement that begins with a line, and that is no INSERT.
+func (p *parser) readOtherStatement(line []byte) {
+	p.hasStatements = true
 	limit := math.MaxInt
-	if isInsert {
-		limit = HeadSize
-	} else if p.splitter == nil {
+	if p.splitter == nil {
 		limit = maxProgram
 	}
-	rowsBefore, start := p.rows, p.in.mark()
+
+	start := p.in.mark()
 	p.in.startCapture(limit)
-	isEntire := readStatement()
+	created := p.noteStatement(line)
+	isEntire := p.readStatement(created)
 	captured := p.in.endCapture()
+	p.noteDefinition(captured, created) // also if it is not entire: mydumper writes stored programs without DELIMITER
 	if p.check(isEntire); !isEntire {
 		return
 	}
 
-	hides := isProgram && p.checkProgram(bytes.TrimSuffix(captured, []byte(p.delimiter)))
+	hides := p.delimiter != ";" && p.checkProgram(bytes.TrimSuffix(captured, []byte(p.delimiter)))
 	if p.splitter == nil {
 		return
 	}
 
-	p.splitter.current.IsUnsafe = hides || !isInsert && p.clientSyntax().HasCRLFInName(captured)
-	if text := clientText(captured, p.delimiter); isInsert || !p.splitter.followSet(text) {
-		p.show(text, start, p.rows-rowsBefore, false)
+	p.splitter.current.IsUnsafe = hides || p.clientSyntax().HasCRLFInName(captured)
+	if text := clientText(captured, p.delimiter); !p.splitter.followSet(text) {
+		p.show(text, start, 0, false)
 	}
 }
 

@@ -49,6 +49,7 @@ type Summary struct {
 	// Omissions has the tables of the application whose rows the program was told to leave out.
 	Omissions map[TableName]Omission
 	Sequences []TableName
+	Catalog
 
 	IsComplete   bool
 	LacksEndMark bool // the program writes no closing line, or none is known, as with --compact

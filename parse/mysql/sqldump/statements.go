@@ -65,6 +65,7 @@ type syntax struct {
 
 // newParser returns a parser that adds to a summary. splitter may be nil.
 func newParser(s *Summary, start syntax, splitter *splitter) *parser {
+	s.Catalog = newCatalog()
 	return &parser{Summary: s, syntax: start, splitter: splitter, selected: map[string]bool{}, tables: map[TableName]*table{}, applied: map[string]appliedGTID{}}
 }
 
@@ -91,7 +92,7 @@ func (p *parser) readAll(text io.Reader) {
 		p.noteGTIDSet()
 		switch line := p.in.peekLine(); {
 		case hasPrefix(line, "INSERT "), hasPrefix(line, "REPLACE "), p.Program != Mysqldump && otherInsert.Match(line):
-			p.read(true, func() bool { return p.readInsert(line) })
+			p.readInsertStatement(line)
 			p.readRepeats()
 		case hasPrefix(line, "--"), hasPrefix(line, "#"):
 			p.noteComment(line)
@@ -116,7 +117,7 @@ func (p *parser) readAll(text io.Reader) {
 			}
 			p.in.skipTo(lineEnd)
 		default:
-			p.read(false, func() bool { return p.readStatement(p.noteStatement(line)) })
+			p.readOtherStatement(line)
 		}
 	}
 	p.Size, p.Lines = p.in.size, p.in.lines()

@@ -1,0 +1,170 @@
+package sqldump
+
+import (
+	"bytes"
+	"cmp"
+	"hash/crc32"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+)
+
+// A Catalog is what a dump defines in the databases of the application.
+type Catalog struct {
+	Objects []Object // sorted and unique
+	// Shapes has a checksum of each table's column names and types, in order. A table keeps it when it is renamed.
+	Shapes map[TableName]uint32
+	// Parents has the tables to which the foreign keys of each table refer, sorted and unique.
+	Parents map[TableName][]TableName
+}
+
+// An Object is a stored object that a dump creates. The rows of mysql.proc and mysql.event do not count.
+type Object struct {
+	Kind ObjectKind
+	TableName
+	On string // the table of a trigger
+}
+
+// An ObjectKind names a kind of stored objects for people.
+type ObjectKind string
+
+// The kinds of objects.
+const (
+	View    ObjectKind = "view"
+	Trigger ObjectKind = "trigger"
+	Routine ObjectKind = "routine" // a procedure, a function or a package
+	Event   ObjectKind = "event"
+)
+
+var (
+	objectKinds = map[string]ObjectKind{"VIEW": View, "TRIGGER": Trigger, "PROCEDURE": Routine, "FUNCTION": Routine, "PACKAGE": Routine, "EVENT": Event}
+
+	definitionStart = regexp.MustCompile(`^(?i)(?:/\*M?!\d*\s*)?(CREATE|ALTER)\b`)
+	// keyWords start the clauses of CREATE TABLE that define no column.
+	keyWords = []string{"PRIMARY", "UNIQUE", "KEY", "INDEX", "FULLTEXT", "SPATIAL", "VECTOR", "CONSTRAINT", "FOREIGN", "CHECK", "PERIOD"}
+)
+
+func newCatalog() Catalog {
+	return Catalog{Shapes: map[TableName]uint32{}, Parents: map[TableName][]TableName{}}
+}
+
+// noteDefinition adds a statement other than INSERT to the catalog. created is the table that it creates, or nil.
+func (p *parser) noteDefinition(text []byte, created *table) {
+	verb := strings.ToUpper(submatch(definitionStart, text))
+	if verb == "" {
+		return
+	}
+
+	if created != nil && created.name.Table != "" && !IsSystemDatabase(created.name.Database) {
+		p.Shapes[created.name] = shapeOf(string(text))
+		delete(p.Parents, created.name)
+	}
+
+	if created == nil && verb == "CREATE" {
+		p.noteObject(ddl.Parse(string(text[:min(len(text), HeadSize)]), p.database))
+	} else if bytes.Contains(bytes.ToUpper(text), []byte("REFERENCES")) { // phpMyAdmin adds foreign keys with ALTER TABLE
+		p.noteParents(ddl.Parse(string(text), p.database))
+	}
+}
+
+func (p *parser) noteObject(statement *ddl.Statement) {
+	kind := objectKinds[statement.Kind]
+	if kind == "" || IsSystemDatabase(statement.Places[0].Database) || len(p.Objects) == maxNames {
+		return
+	}
+
+	object := Object{Kind: kind, TableName: nameAt(statement.Places[0])}
+	if kind == Trigger && len(statement.Places) > 1 {
+		object.On = statement.Places[1].Object
+	}
+	p.Objects = append(p.Objects, object)
+
+	// Several programs first create an empty table that stands in for the view.
+	if t := p.tables[object.TableName]; kind == View && t != nil && t.rows == 0 {
+		delete(p.tables, object.TableName)
+		delete(p.Shapes, object.TableName)
+	}
+}
+
+func (p *parser) noteParents(statement *ddl.Statement) {
+	if statement.Kind != "TABLE" {
+		return
+	}
+	child := nameAt(statement.Places[0])
+	if p.tables[child] == nil || IsSystemDatabase(child.Database) {
+		return
+	}
+
+	for _, place := range statement.Places {
+		if place.Role == ddl.Parent {
+			p.Parents[child] = append(p.Parents[child], nameAt(place))
+		}
+	}
+}
+
+// shapeOf returns the checksum of the columns in CREATE TABLE.
+func shapeOf(create string) uint32 {
+	phrase := ddl.NewPhrase(create)
+	for !phrase.IsEmpty() && !phrase.StartsWithAny("(") {
+		phrase.Next()
+	}
+
+	var words []string
+	for clause := range phrase.Group().Split(",") {
+		if clause.StartsWithAny(keyWords...) {
+			continue
+		}
+
+		words = append(words, clause.Next(), clause.Next())
+		for arguments := clause.Group(); !arguments.IsEmpty(); {
+			words = append(words, arguments.Next())
+		}
+		if clause.Accept("UNSIGNED") {
+			words = append(words, "unsigned")
+		}
+	}
+	return crc32.ChecksumIEEE([]byte(strings.ToLower(strings.Join(words, "\x00"))))
+}
+
+// Include adds the catalog of one file in a directory of dumps. The name of that file may be the only place that states its database, and
+// Rows is keyed by it: so filed is the name of the file's table, and its database that of all names without one. Sort must follow.
+func (c *Catalog) Include(file Catalog, filed TableName) {
+	if c.Shapes == nil {
+		*c = newCatalog()
+	}
+	if IsSystemDatabase(filed.Database) {
+		return
+	}
+
+	for _, object := range file.Objects {
+		object.Database = cmp.Or(object.Database, filed.Database)
+		c.Objects = append(c.Objects, object)
+	}
+	for _, shape := range file.Shapes {
+		c.Shapes[filed] = shape
+	}
+	for _, parents := range file.Parents {
+		for _, parent := range parents {
+			c.Parents[filed] = append(c.Parents[filed], TableName{cmp.Or(parent.Database, filed.Database), parent.Table})
+		}
+	}
+}
+
+// Sort puts the objects and the parents in order, and removes repetitions.
+func (c *Catalog) Sort() {
+	slices.SortFunc(c.Objects, func(a, b Object) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), compareNames(a.TableName, b.TableName), cmp.Compare(a.On, b.On))
+	})
+	c.Objects = slices.Compact(c.Objects)
+
+	for child, parents := range c.Parents {
+		slices.SortFunc(parents, compareNames)
+		c.Parents[child] = slices.Compact(parents)
+	}
+}
+
+func compareNames(a, b TableName) int {
+	return cmp.Or(cmp.Compare(a.Database, b.Database), cmp.Compare(a.Table, b.Table))
+}
