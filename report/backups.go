@@ -78,6 +78,9 @@ type Series struct {
 	Warning   prose.Text    `json:"warning"`
 	IsRetired bool          `json:"retired,omitempty"` // its only database was dropped, so it needs no further backup
 
+	Alarms    []Alarm `json:"alarms,omitempty"`
+	FactsFile string  `json:"facts_file,omitempty"` // takes the lines that accept them
+
 	Schedule string    `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
 	Due      time.Time `json:"due,omitzero"`                     // after this time, the next backup is overdue
 	Periods  []Period  `json:"periods,omitempty"`                // the oldest first

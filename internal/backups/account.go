@@ -112,6 +112,7 @@ func (f *Folder) Account(ctx context.Context) {
 			continue
 		}
 		switch {
+		case HoldsFacts(e):
 		case isIgnored[path.Dir(name)] && isUnremarkable(e): // most files, so they cost no more than this
 			isIgnored[name] = true
 		case c.isMeantAsBackup(e), f.isSealedBackup(e) && !c.isCompanion(e):

@@ -9,14 +9,27 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // Changes are what the check has found in a series, beyond the verdicts on its backups.
 type Changes struct {
-	Losses   []string // they always fail the check
-	Warnings []string // they fail it unless the user has asked only for errors
-	Notes    []string
-	Names    analyze.Names // of the databases and tables in these texts
+	Alarms []report.Alarm
+	Notes  []string
+	Names  analyze.Names // of the databases and tables in these texts
+}
+
+// raise adds an alarm that always fails the check, with the facts that together accept it.
+func (c *Changes) raise(word, text string, facts ...accepted.Fact) {
+	c.Alarms = append(c.Alarms, report.Alarm{Word: word, Text: text, Accept: lists.Map(facts, accepted.Fact.String)})
+}
+
+// warn adds one that fails it unless the user has asked only for errors.
+func (c *Changes) warn(word, text string, facts ...accepted.Fact) {
+	c.raise(word, text, facts...)
+	c.Alarms[len(c.Alarms)-1].IsWarning = true
 }
 
 // BaselineLayout is the form of Options.Baseline on the command line, in UTC.
@@ -26,7 +39,7 @@ func baselineFlag(t time.Time) string { return "--baseline " + t.UTC().Format(Ba
 
 // addLasting adds a loss that is found again every night, and says how to accept it.
 func (c *Changes) addLasting(text string, newest *Backup) {
-	c.Losses = append(c.Losses, text+"; if that is intended, add "+baselineFlag(newest.earliestTime()))
+	c.raise(report.Changed, text+"; if that is intended, add "+baselineFlag(newest.earliestTime()))
 }
 
 // earliestTime is the time of a run for the baseline. The start in its name counts too, because only that is known once it is no longer read.
@@ -101,10 +114,10 @@ func (f *Folder) findMissingDumps() {
 			// Its series is also overdue, which no baseline ends.
 			const remedy = "; if that is intended, move its dumps away or use --exclude"
 			if database == "" {
-				s.Changes.Losses = append(s.Changes.Losses, "the newest run lacks a dump that an earlier one has: "+last.Name+remedy)
+				s.Changes.raise(report.Late, "the newest run lacks a dump that an earlier one has: "+last.Name+remedy)
 				continue
 			}
-			s.Changes.Losses = append(s.Changes.Losses, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", database, last.Name)+remedy)
+			s.Changes.raise(report.Late, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", database, last.Name)+remedy)
 			s.Changes.Names.Add(analyze.DatabaseName, database)
 		}
 	}

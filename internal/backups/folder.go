@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -17,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // A Folder sorts the entries of a list into backups, archived logs and the members of clusters.
@@ -42,7 +44,11 @@ type Folder struct {
 	// LogGaps are all gaps in the archived logs. ReadHistory sets them.
 	LogGaps []HistoryGap
 
-	queue      []*item // the next one last
+	// UnreadFacts are about the files of accepted facts.
+	UnreadFacts []report.Note
+
+	facts      map[string]accepted.Facts // by directory
+	queue      []*item                   // the next one last
 	skipped    []*item
 	histories  []*runHistory
 	lookahead  []*item   // increments that were opened in the search for a base, before their turn
@@ -116,6 +122,7 @@ func NewFolder(ctx context.Context, list *pathlist.List, o Options) *Folder {
 	f := &Folder{
 		Options: o, List: list, runs: map[string]runs{}, isRecorded: map[string]bool{}, names: map[string]bool{},
 		checksums: map[string]*checksumLists{}, byToLSN: map[uint64][]*Backup{}, assemblies: map[*Backup]*mariabackup.Assembly{},
+		facts:      map[string]accepted.Facts{},
 		serverLogs: map[*pathlist.Entry][]*logs.Log{}, archive: logs.Collection{JobOf: withoutRun, IsArchived: true},
 	}
 	f.admit(ctx, list.Entries, "")
@@ -131,6 +138,8 @@ func (f *Folder) admit(ctx context.Context, entries []*pathlist.Entry, group str
 	}
 	for _, e := range entries {
 		switch {
+		case HoldsFacts(e):
+			f.readFacts(ctx, e)
 		case f.isExcluded(e):
 			f.excluded = append(f.excluded, e)
 		case e.Kind == pathlist.Other, f.System != "" && e.System() != "" && e.System() != f.System:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // A Period is a time to which a series can be restored.
@@ -159,5 +160,5 @@ func (f *Folder) addGap(r logs.Run, g *logs.Gap, isFault bool) {
 
 	owner := cmp.Or(lists.First(f.Series, func(s *Series) bool { return slices.Contains(s.logs, r[0]) }), f.Series[0])
 	text := g.Text + ", so no restore or undo can pass it; if there is no other copy, add " + baselineFlag(over.Add(time.Minute))
-	owner.Changes.Warnings = append(owner.Changes.Warnings, text)
+	owner.Changes.warn(report.Gap, text)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 var (
@@ -80,7 +81,7 @@ func (f *Folder) FindDiedRuns() {
 		if f.timeOf(rest.Entry).Estimate().Sub(f.timeOf(last.Entry).Estimate()) >= minInterval && !isWarned[last.Series] {
 			isWarned[last.Series] = true
 			text := "the last run did not finish: it left only " + f.RelativePath(rest.file()) + "; check that job"
-			last.Series.Changes.Warnings = append(last.Series.Changes.Warnings, text)
+			last.Series.Changes.warn(report.Late, text)
 		}
 	}
 }

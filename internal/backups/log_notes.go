@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // UnusedLogs are the archived logs of a run that continues no newest point.
@@ -93,8 +94,7 @@ func (f *Folder) addUnused(ctx context.Context, r logs.Run, points []*Point) {
 	}
 
 	if u.IsWarning = warned != nil; u.IsWarning {
-		changes := &warned.Backup.Series.Changes
-		changes.Warnings = append(changes.Warnings, u.Text)
+		warned.Backup.Series.Changes.warn(report.Doubt, u.Text)
 	}
 	f.Unused = append(f.Unused, u)
 }

@@ -17,7 +17,7 @@ func TestUnreadablePositionOfAReplicaIsANote(t *testing.T) {
 
 		(&Folder{Series: []*Series{s}}).FindStandstills(t.Context())
 		assert.Len(t, s.Changes.Notes, notes, otherFile)
-		assert.Empty(t, s.Changes.Warnings)
+		assert.Empty(t, s.Changes.Alarms)
 	}
 }
 

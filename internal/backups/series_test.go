@@ -207,8 +207,8 @@ func TestMissingDumpOfTheNewestRun(t *testing.T) {
 	}{"current": {[]int{13, 14, 15}, 0}, "missing": {[]int{13, 14}, 1}, "missing since an earlier run": {[]int{12, 13}, 1}, "weekly": {[]int{7, 14}, 0}} {
 		f := walkDumps(t, slices.Concat(nightly("2026-03-DAY/shop.sql", "db", "shop", 0, 13, 14, 15), nightly("2026-03-DAY/crm.sql", "db", "crm", 5, tt.days...)))
 		require.Equal(t, []string{"crm.sql", "shop.sql"}, lists.Map(f.Series, func(s *Series) string { return s.Name }))
-		assert.Len(t, f.Series[0].Changes.Losses, tt.losses, name)
-		assert.Empty(t, f.Series[1].Changes.Losses, name)
+		assert.Len(t, f.Series[0].Changes.Alarms, tt.losses, name)
+		assert.Empty(t, f.Series[1].Changes.Alarms, name)
 	}
 }
 
@@ -216,7 +216,7 @@ func TestALaterJobIsNotMissing(t *testing.T) {
 	f := walkDumps(t, slices.Concat(nightly("shop-2026-03-DAY.sql", "db", "shop", 0, 13, 14, 15), nightly("crm-2026-03-DAY.sql", "db", "crm", 360, 13, 14)))
 	require.Len(t, f.Series, 2)
 	for _, s := range f.Series {
-		assert.Empty(t, s.Changes.Losses, s.Name)
+		assert.Empty(t, s.Changes.Alarms, s.Name)
 	}
 }
 

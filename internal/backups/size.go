@@ -79,7 +79,7 @@ func formOf(b *Backup) string {
 func (f *Folder) compareSizes(s *Series) {
 	newest := s.Sealed()
 	isSealed := newest != nil
-	if !isSealed && (s.Point == nil || len(s.Changes.Losses) > 0 || s.IsExtra()) {
+	if !isSealed && (s.Point == nil || len(s.Changes.Alarms) > 0 || s.IsExtra()) {
 		return
 	} else if !isSealed {
 		newest = s.Point.Backup.Chain()[0]

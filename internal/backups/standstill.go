@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 const (
@@ -44,7 +45,7 @@ func (f *Folder) FindStandstills(ctx context.Context) {
 		if hasAdvanced {
 			accept := ". If nothing was written, add " + baselineFlag(since.earliestTime())
 			s.standsSince = since.Time
-			s.Changes.Warnings = append(s.Changes.Warnings, text+accept)
+			s.Changes.warn(report.Late, text+accept)
 		} else if newest.progress.isOfReplica {
 			s.Changes.Notes = append(s.Changes.Notes, text)
 		}

@@ -68,6 +68,7 @@ func (o *verifyOptions) render(env invocation.Env, w io.Writer, format string, v
 	for _, n := range nodes {
 		o.printNode(env, w, n)
 	}
+	o.printAlarms(env, w, v.Backups)
 	o.printRemarks(env, w, v)
 	return nil
 }

@@ -93,7 +93,7 @@ func (c *chooser) rejectedPath(isAccepted func(*pathlist.Entry) bool) error {
 	for _, e := range c.folder.List.Entries {
 		isDirectory := e.IsDir && e.Kind == pathlist.Other
 		isText := c.Texts && e.MayBeText()
-		isRejected := e.IsArgument() && e.Defect != nil && !isDirectory
+		isRejected := e.IsArgument() && e.Defect != nil && !isDirectory && !backups.HoldsFacts(e)
 		if isRejected && !isText && !isAccepted(e) {
 			return e.Defect.Err
 		}
@@ -125,7 +125,7 @@ func (c *chooser) finish(ctx context.Context) (*Choice, error) {
 	slices.SortStableFunc(c.Inputs, func(a, b *pathlist.Input) int {
 		return cmp.Or(cmp.Compare(a.Argument, b.Argument), cmp.Compare(placeOf(a), placeOf(b)))
 	})
-	c.unread = append(c.unread, c.folder.List.Notes()...)
+	c.unread = slices.Concat(c.unread, c.folder.List.Notes(), c.folder.UnreadFacts)
 	return &c.Choice, context.Cause(ctx)
 }
 

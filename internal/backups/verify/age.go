@@ -171,7 +171,7 @@ func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
 
 		isOverdue := !s.Due.IsZero() && now.After(s.Due) && len(r.Backups.Running) == 0
 		if isOverdue && !r.hasUncheckedSince(s, made.Estimate()) {
-			s.Warning = r.describeOverdue(s, ageAt(now, made), end.After(s.Due)) + prose.If(s.Warning != "", "; %s", s.Warning)
+			r.raise(s, report.Alarm{Word: report.Late, Text: r.describeOverdue(s, ageAt(now, made), end.After(s.Due)), IsWarning: true})
 		}
 	}
 }

@@ -65,7 +65,6 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 		r.Unmet = append(r.Unmet, text)
 	}
 	for _, s := range f.Series {
-		r.Unmet = append(r.Unmet, s.Changes.Losses...)
 		for _, name := range s.Changes.Names.List {
 			v.names.Add(name.Kind, name.Text)
 		}
@@ -74,6 +73,11 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 	if len(f.Backups) > 0 {
 		r.Notes = append(seriesNotes(f), otherProducts(f)...)
 		r.Backups = describeFolder(ctx, f)
+		for i, s := range f.Series {
+			for _, a := range slices.Concat(s.Changes.Alarms, lockWarnings(ctx, s.Point)) {
+				r.raise(&r.Backups.Series[i], a)
+			}
+		}
 		v.describeSource(ctx, r.Backups.Newest, chosen)
 		r.Backups.Names = slices.Concat(v.names.List, f.NamesInLogs())
 	} else if len(r.Nodes) == 0 {
@@ -152,7 +156,7 @@ func otherProducts(f *backups.Folder) (notes []report.Note) {
 func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 	others := lists.Where(f.Ignored, func(e *pathlist.Entry) bool { return !e.MayBeUnrelated() })
 	d := &report.Backups{Ignored: lists.Map(others, f.RelativePath), Running: lists.Map(f.Running, f.RelativePath)}
-	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(ctx, f, s) })
+	d.Series = lists.Map(f.Series, func(s *backups.Series) report.Series { return describeSeries(f, s) })
 	d.Entries = lists.Map(f.NewestFirst(), describeBackup)
 	for _, s := range logs.Stretches(ctx, f.Logs) {
 		binlogs := report.LogRange{First: s.First.Name, Last: s.Last.Name, Count: s.Count, From: s.First.Created, To: s.End()}

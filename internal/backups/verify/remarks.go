@@ -20,17 +20,14 @@ func (r *Result) Remarks() (remarks []report.Note) {
 	add := func(severity analyze.Severity, text string) {
 		remarks = append(remarks, report.Note{Severity: severity, Text: text})
 	}
-	for _, text := range r.Unmet {
+	for _, text := range r.otherFailures() {
 		add(analyze.Error, text)
 	}
 	if r.SizesOnly > 0 {
 		add(analyze.Warning, "sizes only: the manifest has no digest for "+prose.Number(r.SizesOnly)+" of its "+prose.Count(r.Compared, "file")+
 			". Their content was not compared.")
 	}
-	if folder := r.Backups; folder != nil {
-		for _, s := range lists.Where(folder.Series, func(s report.Series) bool { return s.Warning != "" }) {
-			add(analyze.Warning, s.Warning+".")
-		}
+	if r.Backups != nil {
 		for _, text := range r.folderNotes() {
 			add(analyze.Info, text+".")
 		}
@@ -103,6 +100,6 @@ func (r *Result) Page(paths []string) *report.Document {
 	for _, f := range r.Files {
 		folder.Remarks = append(folder.Remarks, report.Note{Severity: analyze.Error, Path: f.Path, Text: fmt.Sprint(f.Problem)})
 	}
-	folder.Remarks = append(folder.Remarks, r.Remarks()...)
+	folder.Remarks = slices.Concat(folder.Remarks, r.alarmNotes(), r.Remarks())
 	return &report.Document{Tool: r.Tool, Notes: r.Notes, Backups: &folder}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -12,14 +11,14 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-func describeSeries(ctx context.Context, f *backups.Folder, s *backups.Series) report.Series {
+func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: s.Period(), IsManual: s.IsExtra()}
 	d.IsRetired = s.IsDropped
 	d.Periods = lists.Map(s.Periods, describePeriod)
 	if s.Successor != nil {
 		d.Successor = s.Successor.Name
 	}
-	d.Warning = strings.Join(slices.Concat(s.Changes.Warnings, lockWarnings(ctx, s.Point)), "; ")
+	d.FactsFile = f.FactsFile(s)
 	for _, outcome := range []string{report.BackupUnchecked, report.BackupBad} {
 		if b := lists.First(s.Backups, func(b *backups.Backup) bool { return b.Verdict != nil && b.Outcome() == outcome && !f.IsSuperseded(b) }); b != nil {
 			d.Verdict = outcome
@@ -42,19 +41,15 @@ func describeSeries(ctx context.Context, f *backups.Folder, s *backups.Series) r
 		d.Encrypted = b.Time.Estimate()
 		d.Size = b.StoredSize
 	}
-	if len(s.Changes.Losses) > 0 {
-		d.Verdict = report.BackupBad
-		d.Reason = s.Changes.Losses[0]
-	}
 	return d
 }
 
 // lockWarnings names a backup whose job does not lock the copied server. p may be nil.
-func lockWarnings(ctx context.Context, p *backups.Point) []string {
+func lockWarnings(ctx context.Context, p *backups.Point) []report.Alarm {
 	if p == nil || p.Backup.LockFault(ctx) == "" {
 		return nil
 	}
-	return []string{p.Backup.Name + ": " + p.Backup.LockFault(ctx)}
+	return []report.Alarm{{Word: report.Doubt, Text: p.Backup.Name + ": " + p.Backup.LockFault(ctx), IsWarning: true}}
 }
 
 func describePeriod(p backups.Period) report.Period {

@@ -84,6 +84,7 @@ func Decode(data []byte) (*Result, error) {
 	if err := json.Unmarshal(data, r); err != nil {
 		return nil, fmt.Errorf("its verdicts on backups are damaged: %w", err)
 	}
+	r.migrateWarnings()
 	return r, nil
 }
 
