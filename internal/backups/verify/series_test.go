@@ -19,7 +19,7 @@ func TestGapInTheLogsFailsTheSeries(t *testing.T) {
 		{Text: "binlog.000003 is missing"}:     {Verdict: bad, Reason: "binlog.000003 is missing"},
 	} {
 		b := &backups.Backup{Entry: &pathlist.Entry{}, Kind: backups.Full}
-		got := describeSeries(t.Context(), folder, &backups.Series{Backups: []*backups.Backup{b}, Point: &backups.Point{Backup: b, Gap: gap}})
+		got := describeSeries(folder, &backups.Series{Backups: []*backups.Backup{b}, Point: &backups.Point{Backup: b, Gap: gap}})
 		assert.Equal(t, want, report.Series{Verdict: got.Verdict, Reason: got.Reason})
 	}
 }
