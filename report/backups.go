@@ -169,12 +169,9 @@ type Backup struct {
 	Tables int    `json:"tables,omitempty"` // of the application, in a dump
 	Rows   int64  `json:"rows,omitempty"`
 
-	// IsIncomplete says that it lacks data, although its files are intact. Only in old bundles is its verdict good.
+	// IsIncomplete says that it lacks data, although its files are intact. Reason then says which.
 	IsIncomplete bool `json:"incomplete,omitempty"`
 }
-
-// ShownVerdict returns the verdict for people, for whom a backup that fails the check is never good.
-func (b Backup) ShownVerdict() string { return prose.Either(b.IsIncomplete, BackupBad, b.Verdict) }
 
 // SizeText returns the size for people, "-" if there is none.
 func (b Backup) SizeText() string { return prose.Either(b.Size == 0, "-", prose.Size(b.Size)) }

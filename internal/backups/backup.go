@@ -108,13 +108,11 @@ func (b *Backup) Damage() string {
 	return b.Verdict.Damage
 }
 
-// WhyBad returns a clause about what the backup lacks or has damaged. It is "" unless the outcome is bad.
+// WhyBad returns a clause about the fault in the files of the backup. It is "" unless the outcome is bad.
 func (b *Backup) WhyBad() string {
 	switch {
 	case b.Outcome() != report.BackupBad:
 		return ""
-	case b.IsGood():
-		return b.Lack().Text
 	case b.Parent != nil && !b.Parent.IsGood() && b.Parent.WhyBad() != "":
 		return "its base " + b.Parent.Name + " cannot be restored: " + b.Parent.WhyBad()
 	}
@@ -155,13 +153,10 @@ func (b *Backup) IsIntact() bool { return b.HasDataFiles() && b.Fault == nil && 
 // RunPattern returns a key that the backup shares with those whose paths differ in a date.
 func (b *Backup) RunPattern() string { return withoutRun(outerPath(b.Entry)) }
 
-// Outcome returns the whole verdict on the backup, as reports have it.
+// Outcome returns the verdict on the backup, as reports have it. A Lack does not change it.
 func (b *Backup) Outcome() string {
 	if b.Verdict == nil {
 		return report.BackupUnchecked
-	}
-	if b.IsGood() && b.Lack() != nil {
-		return report.BackupBad
 	}
 	return OutcomeOf(b.Verdict.Basis)
 }

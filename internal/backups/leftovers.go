@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"cmp"
 	"io/fs"
 	"path"
 	"regexp"
@@ -149,7 +148,7 @@ func hasNoFiles(fsys fs.FS, dir string) bool {
 // beside which it is an extra, is good or encrypted.
 func (f *Folder) IsSuperseded(b *Backup) bool {
 	isAccepted := f.Latest || !b.Time.IsZero() && !f.isAfterBaseline(b)
-	if !isAccepted || !b.hasFailed() && b.Lack() == nil || b.Series == nil {
+	if !isAccepted || !b.hasFailed() || b.Series == nil {
 		return false
 	}
 
@@ -161,7 +160,7 @@ func (f *Folder) IsSuperseded(b *Backup) bool {
 	if later == nil && s.Point == nil {
 		return false
 	} else if later == nil {
-		later = cmp.Or(s.furthest, s.Point).Backup
+		later = s.Point.Backup
 	}
 
 	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}

@@ -159,9 +159,7 @@ func (r *resolver) pointOf(ctx context.Context, newestFirst []*Backup) *Point {
 	switch s := newestFirst[0].Series; {
 	case r.IgnoresLogs:
 		return &Point{Backup: newestFirst[0]}
-	case s.furthest != nil && slices.Contains(newestFirst, s.furthest.Backup):
-		return s.furthest
-	case s.Point != nil && slices.Contains(newestFirst, s.Point.Backup) && newestFirst[0].Lack() == nil:
+	case s.Point != nil && slices.Contains(newestFirst, s.Point.Backup):
 		return s.Point
 	default:
 		return r.findPoint(ctx, newestFirst, s.logs)

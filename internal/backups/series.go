@@ -22,7 +22,7 @@ import (
 type Series struct {
 	Name    string
 	Backups []*Backup // the newest first
-	Point   *Point    // nil if nothing can be restored. It is of a backup that lacks data only if all do, or if the user has named that
+	Point   *Point    // nil if nothing can be restored
 	Periods []Period
 	Changes Changes
 
@@ -31,7 +31,6 @@ type Series struct {
 	// IsDropped says that the logs drop its only database.
 	IsDropped bool
 
-	furthest     *Point // whether or not its backup lacks data
 	lacks        map[*Backup][]*Lack
 	standsSince  wallclock.Time // see FindStandstills
 	logs         []*logs.Log    // the archived ones that may continue it
@@ -43,7 +42,7 @@ type Series struct {
 // Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
 func (s *Series) Sealed() *Backup {
 	b := lists.First(s.Backups, (*Backup).IsSealed)
-	if p := cmp.Or(s.furthest, s.Point); b != nil && p != nil && b.since(p.Backup) <= 0 {
+	if p := s.Point; b != nil && p != nil && b.since(p.Backup) <= 0 {
 		return nil
 	}
 	return b
@@ -328,36 +327,20 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 		s.logs = binlogs[s]
 		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
 		s.Point = f.findPoint(ctx, candidates, binlogs[s])
-		s.furthest = s.Point
 	}
 	dropForeignGaps(binlogs)
 	f.findReplacedJobs(ctx)
 	f.findChanges(ctx)
 	f.findUnusedLogs(ctx)
-	for _, s := range f.Series {
-		f.preferCompletePoint(ctx, s, isCandidate)
-	}
 	f.Point = f.newestOfAnyServer()
 }
 
-// preferCompletePoint replaces the point of a backup that lacks data.
-func (f *Folder) preferCompletePoint(ctx context.Context, s *Series, isCandidate func(*Backup) bool) {
-	if s.Point == nil || s.Point.Backup.Lack() == nil {
-		return
-	}
-
-	complete := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() && b.Lack() == nil })
-	s.Point = cmp.Or(f.findPoint(ctx, complete, s.logs), s.Point)
-}
-
 // newestOfAnyServer returns the point that heads the list of a folder, unless Resolve chooses one. Nothing is restored from it.
-// A dump of some databases counts only if there is no backup of a whole server, and one that lacks data only if all do.
+// A dump of some databases counts only if there is no backup of a whole server.
 func (f *Folder) newestOfAnyServer() (best *Point) {
 	for _, s := range f.Series {
 		switch p := s.Point; {
-		case p == nil, best != nil && best.Backup.Lack() == nil && p.Backup.Lack() != nil:
-		case best != nil && best.Backup.Lack() != nil && p.Backup.Lack() == nil:
-			best = p
+		case p == nil:
 		case best == nil, cmp.Or(p.Backup.coverage()-best.Backup.coverage(), p.CompareTime(best), Compare(p.Backup, best.Backup)) > 0:
 			best = p
 		}

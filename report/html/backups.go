@@ -55,7 +55,7 @@ func newTimeAxis(b *report.Backups) *timeAxis {
 	for _, kind := range []string{"full", "incremental", "dump", "copy", "missing", "encrypted", "unread"} {
 		for _, e := range slices.Backward(b.Entries) {
 			if e.Kind == kind {
-				a.mark(kind, e.Time, e.Time, "backup-"+e.ShownVerdict(), e.Name+", "+backupTime(e.Moment)+": "+cmp.Or(e.Reason, e.ShownVerdict()))
+				a.mark(kind, e.Time, e.Time, "backup-"+e.Verdict, e.Name+", "+backupTime(e.Moment)+": "+cmp.Or(e.Reason, e.Verdict))
 			}
 		}
 	}

@@ -39,7 +39,7 @@ func (p *page) backups(folder *report.Backups) {
 	p.table([]string{"Backup", "Time", "Position", "Size", "Kind", "Verdict"}, lists.Map(folder.Entries, func(b report.Backup) []string {
 		return []string{
 			text(b.Name), text(backupTime(b.Moment)), cell(cmp.Or(b.Position, "-")), cell(b.SizeText()), text(b.KindText()),
-			verdictCell(b.ShownVerdict(), b.Reason),
+			verdictCell(b.Verdict, b.Reason),
 		}
 	}))
 	for _, logs := range folder.Logs {

@@ -42,7 +42,7 @@ func (o *verifyOptions) limit(count, most int) int {
 
 // shownBackups selects from a long list the newest two of each series that have failed, and the newest two that have not.
 func (o *verifyOptions) shownBackups(all []report.Backup) map[string]bool {
-	hasFailed := func(b report.Backup) bool { return b.ShownVerdict() == report.BackupBad || b.Reason != "" }
+	hasFailed := func(b report.Backup) bool { return b.Verdict == report.BackupBad || b.Reason != "" }
 	shown := all
 	if o.limit(len(all), maxBackups) < len(all) {
 		others := lists.Where(all, func(b report.Backup) bool { return !hasFailed(b) })
@@ -87,7 +87,7 @@ func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.R
 		if len(nodes) > 0 && nodes[0].Name == b.Name {
 			n = nodes[0]
 			nodes = nodes[1:]
-			word = verdictWord(prose.Either(b.IsIncomplete, report.BackupBad, n.Verdict))
+			word = verdictWord(n.Verdict)
 		}
 		if !isShown[b.Name] {
 			continue
@@ -97,11 +97,11 @@ func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.R
 		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %8s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,
 			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.SizeText(), b.KindText())
 		fmt.Fprintln(w, line)
-		if !n.Restorable {
+		if !n.Restorable || n.IsIncomplete {
 			fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(n.How)))
 			printProblems(env, w, n)
 		}
-		if !n.Restorable && !n.IsIncomplete || o.Verbose {
+		if !n.Restorable || o.Verbose {
 			pages(invocation.Printer{Writer: w}, n.Checked)
 		}
 		if n.RollForward != nil && (folder.Newest == nil || folder.Newest.Transactions == 0 || n.RollForward.Extract != "") {

@@ -16,20 +16,28 @@ import (
 // describeVerdict tells the analysis what verify has found in the backup of a restore.
 func (c *chooser) describeVerdict(b *backups.Backup, set *analyze.BackupSet) {
 	set.IsDeep = c.Check.Deep
-	set.IsRejected = b.Outcome() == report.BackupBad && !b.IsGood() // no page shows what it lacks
-	set.Damage = b.WhyBad()
+	set.IsRejected = b.Outcome() == report.BackupBad
+	set.Damage = whyIncomplete(b)
 	if skip := c.skipBefore(b); skip != nil {
 		set.Skipped = skip.Text
 	}
 
 	// A server starts on damaged pages and without a table's file, so nothing else would keep them out of the whole cluster.
-	if b.Outcome() == report.BackupBad && !c.isChosen(b) {
-		hasGood := slices.ContainsFunc(c.folder.Backups, func(other *backups.Backup) bool { return other.Outcome() == report.BackupGood })
+	if set.Damage != "" && !c.isChosen(b) {
+		hasGood := slices.ContainsFunc(c.folder.Backups, func(other *backups.Backup) bool { return other.IsGood() && other.Lack() == nil })
 		set.SetObstacle(analyze.Obstacle{
 			Reason: b.Name + " cannot be restored with all its data: " + set.Damage + prose.If(!hasGood, ". No intact backup was found"),
 			Accept: "to restore it nevertheless, use " + recovery.Line("--choose %s", b.Name),
 		})
 	}
+}
+
+// whyIncomplete returns a clause about the fault of a backup, or else about what it lacks of earlier ones. It is "" if there is neither.
+func whyIncomplete(b *backups.Backup) string {
+	if lack := b.Lack(); lack != nil && b.IsGood() {
+		return lack.Text
+	}
+	return b.WhyBad()
 }
 
 // A Skip says that a restore takes an older backup, because a newer one cannot be used.
@@ -46,14 +54,14 @@ func (c *chooser) skipBefore(used *backups.Backup) *Skip {
 
 	b := lists.First(c.folder.NewestFirst(), func(b *backups.Backup) bool {
 		// A damaged file may not show its job. An unchecked one of another job, such as a dump of another product, is no fault.
-		isUnusable := b.Outcome() == report.BackupBad || b.Outcome() == report.BackupUnchecked && b.Verdict != nil && b.Series == used.Series
+		isUnusable := whyIncomplete(b) != "" || b.Outcome() == report.BackupUnchecked && b.Verdict != nil && b.Series == used.Series
 		isInReach := !c.Target.IsSet() || c.Target.IsEnd() || !b.Time.IsAfter(c.Target.Second())
 		return isUnusable && isInReach && backups.Compare(b, used) > 0
 	})
 	if b == nil {
 		return nil
 	}
-	reason := cmp.Or(b.WhyBad(), "it was not checked: "+b.Verdict.Reason)
+	reason := cmp.Or(whyIncomplete(b), "it was not checked: "+b.Verdict.Reason)
 	return &Skip{Text: "the newer backup " + b.Name + ", because " + reason, Used: used.Name}
 }
 

@@ -21,7 +21,7 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 	paths := recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}
 	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: paths.Line("verify")}}
 	note.Refusal.Loss = prose.If(isLoadable(b), "The files do not show how much was written after the backups.")
-	if b.Verdict != nil && !b.IsGood() && b.Outcome() == report.BackupBad {
+	if b.Outcome() == report.BackupBad {
 		note.Refusal.Next.Text = "Use another backup. To find a good one, give the folder of your backups to this command:"
 	}
 	c.BackupNotes = append(c.BackupNotes, note)
@@ -34,7 +34,7 @@ func describeOmission(b *backups.Backup) string {
 
 // isLoadable reports whether a backup is a complete dump without accounts, which a client loads into a running server.
 func isLoadable(b *backups.Backup) bool {
-	if b.Kind != backups.Dump || b.Verdict == nil || !b.IsGood() || b.Lack() != nil {
+	if b.Kind != backups.Dump || !b.IsGood() {
 		return false
 	}
 	isPartial := b.IsSchemaOnly() || b.IsFiltered()
@@ -43,12 +43,18 @@ func isLoadable(b *backups.Backup) bool {
 
 // whyOmitted returns a clause, and a sentence without its period or "".
 func whyOmitted(b *backups.Backup) (cause, advice string) {
+	cause, advice = whyNoNode(b)
+	if lack := b.Lack(); lack != nil && b.IsGood() {
+		cause += ". But " + lack.Text
+	}
+	return cause, advice
+}
+
+func whyNoNode(b *backups.Backup) (cause, advice string) {
 	point := &backups.Point{Backup: b}
 	switch {
 	case b.Verdict == nil:
 		return "this backup was not read; check it with lastwrite verify", ""
-	case b.IsGood() && b.Lack() != nil:
-		return "this backup is incomplete: " + b.Lack().Text, ""
 	case b.Outcome() == report.BackupBad:
 		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason), ""
 	case !b.IsGood():

@@ -69,8 +69,10 @@ func (c *chooser) resolveRestore(ctx context.Context) {
 		databases := f.Point.Backup.Summary.DatabaseNames
 		shown = f.Resolve(ctx, backups.Need{Accepts: hasRows, Tables: func(database, _ string) bool { return slices.Contains(databases, database) }})
 	}
-	isComplete := shown.Point != nil && (shown.Point.Backup.Lack() == nil || c.isChosen(shown.Point.Backup))
-	if isComplete && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
+	if shown.HasCompletePoint && !c.hasNodes() { // only the user knows whether the later writes or the lost data matter more
+		c.restore = shown
+	}
+	if shown.Point != nil && !shown.HasCompletePoint && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
 		f.Point = shown.Point
 	}
 	c.Verification = c.verifier.Result(ctx, shown)
@@ -267,7 +269,7 @@ func (c *chooser) noteOmitted(chosen []*backups.Backup) {
 			if !isPassedOver {
 				omitted = append(omitted, b)
 			}
-			if b.IsGood() && b.Lack() == nil || b.Verdict == nil {
+			if b.IsGood() || b.Verdict == nil {
 				break
 			}
 		}

@@ -30,7 +30,7 @@ func (c *chooser) restoreShortfall(p *backups.Point) analyze.Obstacle {
 	}
 
 	// No log is matched with a bad backup, so no --until can select its point.
-	if b := p.Backup; b.Outcome() == report.BackupBad && !b.IsGood() && b.Chain() != nil {
+	if b := p.Backup; b.Outcome() == report.BackupBad && b.Chain() != nil {
 		paths := lists.Distinct(b.Chain(), func(link *backups.Backup) string { return link.Path })
 		return analyze.Obstacle{
 			Reason: fmt.Sprintf("the restore would end at %s, because no binary log is replayed on a bad backup", p),

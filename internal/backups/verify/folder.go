@@ -53,7 +53,6 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 			if lack := b.Lack(); lack != nil && b.IsGood() {
 				n.IsIncomplete = true
 				n.How = "it" + strings.TrimPrefix(lack.Text, b.Name)
-				n.Basis = append(slices.Clip(n.Basis), analyze.DataPresent.Of("").Contradicted(n.How))
 			}
 			r.Nodes = append(r.Nodes, n)
 		}
@@ -214,7 +213,7 @@ func describeBackup(b *backups.Backup) report.Backup {
 		d.Reason = b.Verdict.Reason
 	}
 	if lack := b.Lack(); lack != nil {
-		d.Verdict, d.Reason, d.IsIncomplete = report.BackupBad, lack.Text, true
+		d.Reason, d.IsIncomplete = lack.Text, true
 	}
 	return d
 }

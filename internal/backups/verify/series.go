@@ -97,7 +97,7 @@ func (r *Result) encryptedSeries() []string {
 }
 
 func describePoint(p *backups.Point) *report.RestorePoint {
-	if p == nil || p.Backup.Lack() != nil {
+	if p == nil {
 		return nil
 	}
 	end := cmp.Or(p.Replay.End, p.Backup.Position)

@@ -18,7 +18,7 @@ func firstName(nodes []Node) string {
 }
 
 func (r *Result) failures() (texts []string) {
-	isBroken := func(n Node) bool { return !n.IsIncomplete } // Unmet says what the others lack
+	isBroken := func(n Node) bool { return !n.IsIncomplete } // in the verdicts of old bundles, Unmet says what the others lack
 	if bad := lists.Where(r.withVerdict(report.BackupBad), isBroken); len(bad) > 0 {
 		texts = append(texts, firstName(bad)+" cannot be restored")
 	}
