@@ -76,12 +76,15 @@ type Series struct {
 	Period    string        `json:"period,omitempty" redact:"keep"` // weekly, monthly or yearly, if its paths or its rhythm say so
 	Database  string        `json:"database,omitempty"`             // of dumps that have only one
 	Warning   prose.Text    `json:"warning"`
-	IsRetired bool          `json:"retired,omitempty"` // its only database was dropped, so it needs no further backup
+	IsRetired bool          `json:"retired,omitempty"` // it needs no further backup, as its owner has stated or as IsDropped shows
+	IsDropped bool          `json:"dropped,omitempty"` // the logs drop its only database
 
-	Alarms    []Alarm `json:"alarms,omitempty"`
-	FactsFile string  `json:"facts_file,omitempty"` // takes the lines that accept them
+	Alarms     []Alarm  `json:"alarms,omitempty"`
+	FactsFile  string   `json:"facts_file,omitempty"` // takes the lines that accept them
+	Retirement []string `json:"-"`                    // the line that accepts its end
 
 	Schedule string    `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
+	Limit    string    `json:"limit,omitempty" redact:"keep"`    // the allowed age of its newest backup, such as "26h"
 	Due      time.Time `json:"due,omitzero"`                     // after this time, the next backup is overdue
 	Periods  []Period  `json:"periods,omitempty"`                // the oldest first
 

@@ -2,12 +2,10 @@ package backups
 
 import (
 	"context"
-	"fmt"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 )
@@ -21,6 +19,18 @@ func (f *Folder) archiveOf(e *pathlist.Entry) (run *pathlist.Entry) {
 		}
 	}
 	return run
+}
+
+// archiveOfRun is archiveOf for a dump whose job packs several into one archive, and nil for any other backup.
+func (f *Folder) archiveOfRun(b *Backup) *pathlist.Entry {
+	archive := f.archiveOf(b.Entry)
+	if archive == nil || b.Kind != Dump || archive == b.In.Archive && b.runPath != b.Place {
+		return nil
+	}
+	if archive.IsArgument() && !f.isOneOfRuns(archive.Path) { // it holds a whole folder
+		return nil
+	}
+	return archive
 }
 
 // archiveJob returns a key that the archives of one job share. It keeps the schedule, because a weekly run may hold more.
@@ -75,57 +85,6 @@ func (f *Folder) isPartOfApplication(b *Backup) bool {
 	sound := lists.Where(f.Backups, func(other *Backup) bool { return !other.hasFailed() && other.Kind != Unread && other.In.Archive != nil })
 	return slices.ContainsFunc(sound, func(other *Backup) bool { return f.archiveOf(other.Entry) == run }) &&
 		!slices.ContainsFunc(sound, func(other *Backup) bool { return branchOf(other) == branchOf(b) })
-}
-
-// A packedRun is an archive, and the backups in it.
-type packedRun struct {
-	archive *pathlist.Entry
-	backups []*Backup
-}
-
-func (r *packedRun) has(s *Series) bool {
-	return slices.ContainsFunc(r.backups, func(b *Backup) bool { return b.Series == s })
-}
-
-// findMissingMembers compares the newest archive of each job with the earlier ones that were read, and finds the dumps that it lacks.
-func (f *Folder) findMissingMembers() {
-	var newestFirst []*packedRun
-	byArchive := map[*pathlist.Entry]*packedRun{}
-	for _, b := range f.NewestFirst() {
-		archive := f.archiveOf(b.Entry)
-		if archive == nil {
-			continue
-		}
-		if byArchive[archive] == nil {
-			byArchive[archive] = &packedRun{archive: archive}
-			newestFirst = append(newestFirst, byArchive[archive])
-		}
-		byArchive[archive].backups = append(byArchive[archive].backups, b)
-	}
-
-	for _, runs := range groupBy(newestFirst, func(r *packedRun) string { return archiveJob(r.archive) }) {
-		for i, previous := range runs {
-			// An archive that shares nothing with this one is another server's.
-			later := lists.Where(runs[:i], func(r *packedRun) bool {
-				return slices.ContainsFunc(previous.backups, func(b *Backup) bool { return r.has(b.Series) })
-			})
-			if len(later) > 0 {
-				f.compareRuns(later[0], previous)
-			}
-		}
-	}
-}
-
-func (f *Folder) compareRuns(newest, previous *packedRun) {
-	for _, b := range previous.backups {
-		s := b.Series
-		isLastDump := b.Kind == Dump && b.IsGood() && s.Backups[0] == b
-		if !isLastDump || newest.has(s) || !f.isAfterBaseline(b) || s.IsDropped {
-			continue
-		}
-		s.Changes.addLasting(fmt.Sprintf("%s lacks a dump that an earlier run has: %s", f.nameOf(newest.archive), b.Name), newest.backups[len(newest.backups)-1])
-		s.Changes.Names.Add(analyze.ClusterName, f.nameOf(newest.archive))
-	}
 }
 
 // onlyBackupIn opens an archive that was only listed. It returns its only physical backup or copy, or else a dump, or nil.

@@ -2,10 +2,7 @@ package backups
 
 import (
 	"context"
-	"fmt"
-	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -68,10 +65,7 @@ func (f *Folder) findChanges(ctx context.Context) {
 	if !f.ForRows { // it reads logs
 		f.findDroppedDatabases(ctx)
 	}
-	if len(f.Running) == 0 {
-		f.findMissingDumps()
-		f.findMissingMembers()
-	}
+	f.findMissingDumps()
 }
 
 // reportLacks names the newest backup of a series that lacks data. The list of backups has the others.
@@ -85,55 +79,4 @@ func (f *Folder) reportLacks(s *Series) {
 	for _, lack := range s.lacks[b] {
 		s.Changes.addLasting(lack.Text+lack.advice, b)
 	}
-}
-
-// findMissingDumps finds the databases that a job dumped into files of their own in an earlier run, and not in its newest.
-func (f *Folder) findMissingDumps() {
-	for job, siblings := range groupBy(f.Series, func(s *Series) string { return f.jobOfDump(s.Backups[0]) }) {
-		current := slices.MaxFunc(siblings, func(a, b *Series) int { return Compare(a.Backups[0], b.Backups[0]) }).Backups
-		if job == "" || len(current) < 2 || f.jobOfDump(current[1]) != job || areConcurrent(current[0].Time, current[1].Time) {
-			continue
-		}
-
-		interval := current[0].since(current[1])
-		for _, s := range siblings {
-			last := s.Backups[0]
-			database := last.head.Database
-			isRarer := len(s.Backups) > 1 && last.since(s.Backups[1]) > interval*3/2
-			mayBeByHand := database == "" && len(s.Backups) == 1 || s.IsExtra()
-			// A dump that was written much later than the others may be another server's, whose turn has not come yet.
-			isOfEarlierRun := slices.ContainsFunc(current[1:], func(run *Backup) bool {
-				offset := last.since(run)
-				return offset > -interval/2 && offset < min(minInterval, interval/2) && (run == current[1] || len(s.Backups) > 1)
-			})
-			isCovered := mayBeByHand || s.Successor != nil || s.IsDropped
-			if !isOfEarlierRun || isRarer || isCovered || !f.isAfterBaseline(last) {
-				continue
-			}
-
-			// Its series is also overdue, which no baseline ends.
-			const remedy = "; if that is intended, move its dumps away or use --exclude"
-			if database == "" {
-				s.Changes.raise(report.Late, "the newest run lacks a dump that an earlier one has: "+last.Name+remedy)
-				continue
-			}
-			s.Changes.raise(report.Late, fmt.Sprintf("the newest run has no dump of %s; the last one is %s", database, last.Name)+remedy)
-			s.Changes.Names.Add(analyze.DatabaseName, database)
-		}
-	}
-}
-
-// jobOfDump returns a key that the dumps of single databases share whose paths differ in the database alone, "" for other backups.
-// If they name no database, as with --skip-comments, it is that of their directory.
-func (f *Folder) jobOfDump(b *Backup) string {
-	archive := f.archiveOf(b.Entry)
-	switch {
-	case archive != nil && !b.IsAlone() && f.isOneOfRuns(archive.Path): // see findMissingMembers
-		return ""
-	case b.head.Database != "":
-		return b.head.Host + " " + strings.Join(wordsWithout(placeOf(b.Entry), b.head.Database), " ")
-	case b.head.Program != "" && !b.head.IsOfAll:
-		return "\x00" + withoutRun(path.Dir(placeOf(b.Entry)))
-	}
-	return ""
 }

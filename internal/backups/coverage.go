@@ -16,7 +16,7 @@ const day = schedule.Day
 // findExtras marks the series without a rhythm whose databases other series have. They are made by hand, and nothing renews them.
 func (f *Folder) findExtras() {
 	for _, s := range f.Series {
-		s.rhythm = schedule.New(lists.Map(s.Backups, func(b *Backup) time.Time { return b.Time.Estimate() })).Rhythm()
+		s.rhythm = schedule.New(lists.Map(s.Backups, func(b *Backup) time.Time { return b.Time.Estimate() })).Interval()
 	}
 
 	index := f.indexCovers()
@@ -51,14 +51,33 @@ func (f *Folder) findReplacedJobs(ctx context.Context) {
 	for _, s := range lists.Where(f.Series, func(s *Series) bool { return s.isJob() && s.Point != nil }) {
 		own := s.Point.Backup
 		s.Successor = index.coverOf(s, func(other *Backup) bool {
-			// Servers that are all called localhost have the same contents, so this needs evidence.
 			isLater := other.since(own) > 0 && len(other.lackedTables(own)) == 0
-			return isLater && (s.isContinuedBy(other.Series) || other.Series.isJob() && f.areOfOneServer(ctx, s.Point, other.Series.Point))
+			return isLater && (s.isContinuedBy(other.Series) || f.isReplacedBy(ctx, s, other))
 		})
 
 		isFaster := func(other *Backup) bool { return other.Series.isJob() && other.Series.rhythm < s.rhythm }
 		s.hasFasterJob = index.coverOf(s, isFaster) != nil
 	}
+}
+
+// isReplacedBy takes the newest good backup of another series. Of two jobs that ran side by side, neither excuses the other.
+func (f *Folder) isReplacedBy(ctx context.Context, s *Series, other *Backup) bool {
+	const mostRunsByHand = 3
+	own, job := s.Point.Backup, other.Series
+	if !job.isJob() || job.rhythm > s.rhythm {
+		return false
+	}
+
+	// Servers that are all called localhost have the same databases, so each case needs evidence.
+	hasItsRows := kinshipByRows(own, other) == sameServer && !other.contradicts(own)
+	isSameHour := hoursApart(own, other) < minInterval
+	switch first := job.Backups[len(job.Backups)-1]; {
+	case first.since(own) > -minInterval: // it began when the other ended
+		return hasItsRows && !areTwins(own, other) || f.areOfOneServer(ctx, s.Point, job.Point)
+	case job.rhythm < s.rhythm: // the retention keeps some of its runs under another name
+		return hasItsRows && isSameHour && haveSameForm(own, other)
+	}
+	return hasItsRows && !isSameHour && len(s.Backups) <= mostRunsByHand && len(job.Backups) > len(s.Backups)
 }
 
 // isContinuedBy reports whether another series begins exactly where the next run was due, as after a job is renamed, or its older

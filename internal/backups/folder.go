@@ -50,6 +50,7 @@ type Folder struct {
 	facts      map[string]accepted.Facts // by directory
 	queue      []*item                   // the next one last
 	skipped    []*item
+	running    []*Backup // those of Running
 	histories  []*runHistory
 	lookahead  []*item   // increments that were opened in the search for a base, before their turn
 	linking    []*Backup // the increments whose bases are being sought or verified

@@ -8,14 +8,16 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A jobRun is a backup, opened or not, whose job is sought.
 type jobRun struct {
-	entry *pathlist.Entry
-	path  string // of the entry, or of its archive if that stands for it
-	time  wallclock.Time
+	entry  *pathlist.Entry
+	backup *Backup // nil if it was not opened
+	path   string  // of the entry, or of its archive if that stands for it
+	time   wallclock.Time
 	// content identifies the server, the databases and the kind, as the backup states them; "" if it states none.
 	content string
 	name    string // the key of its path
@@ -32,7 +34,7 @@ func areConcurrent(a, b wallclock.Time) bool {
 
 // assignJobs gives the runs of one job the same key. When in doubt, runs stay apart: a job that has stopped must not
 // pass for the past of another. Servers that are all called localhost write the same content, so a name that repeats
-// is a job of its own. Only the names that occur once are joined.
+// is a job of its own. Only random suffixes and rotations are joined.
 func (f *Folder) assignJobs(all []*jobRun) {
 	all = slices.SortedStableFunc(slices.Values(all), func(a, b *jobRun) int {
 		return cmp.Or(a.time.Estimate().Compare(b.time.Estimate()), cmp.Compare(a.entry.Path, b.entry.Path))
@@ -42,12 +44,18 @@ func (f *Folder) assignJobs(all []*jobRun) {
 	}
 
 	for content, same := range groupBy(all, func(r *jobRun) string { return r.content }) {
-		for _, r := range same {
-			r.job = r.name
+		named := lists.Map(same, nameRun)
+		for _, r := range named {
+			r.job = prose.Either(content == "", r.name, r.key(r.words))
 		}
+
 		if content != "" {
-			joinSingleNames(same)
+			joinRandomSuffixes(named)
+		} else { // a run that failed or was not opened may have any content
+			named = lists.Where(named, func(r *namedRun) bool { return r.backup != nil && (r.backup.IsGood() || r.backup.IsSealed()) })
 		}
+		joinRotations(named)
+
 		for _, r := range same {
 			r.job = content + "\x00" + r.job
 		}
@@ -84,17 +92,15 @@ var (
 	storageWord = regexp.MustCompile(`^(archive[ds]?|old|previous|last|latest|current)$`)
 	// randomSuffix matches a word at the end of a name that may be random: it follows the date, or has the mixed case of mktemp.
 	randomSuffix = regexp.MustCompile(`#[-.]([[:alnum:]]+)(?:/|$)|[-.]([[:alnum:]]+[A-Z][[:alnum:]]*)(?:/|$)`)
-	// numberedServer matches the words whose numbers never count runs.
-	numberedServer = regexp.MustCompile(`^((db|web|app|` + serverWords + `)?\d+|\pL*33\d\d)$`)
 )
 
-// A namedRun is a run with a content, and the words of its path that may identify its job.
+// A namedRun is a run, and the words of its path that may identify its job.
 type namedRun struct {
 	*jobRun
 	words []string
 }
 
-func (r *namedRun) key() string { return strings.Join(r.words, " ") }
+func (r *namedRun) key(words []string) string { return strings.Join(words, " ") + dumpSuffix(r.entry) }
 
 func nameRun(r *jobRun) *namedRun {
 	level := snapshotLevel.FindStringSubmatch(r.path)
@@ -104,25 +110,12 @@ func nameRun(r *jobRun) *namedRun {
 	return &namedRun{jobRun: r, words: words}
 }
 
-// joinSingleNames sets the jobs of runs with the same content. Each name is a job. Only one that occurs once can join
-// another: it may have a random part or a counter.
-func joinSingleNames(oldestFirst []*jobRun) {
-	all := lists.Map(oldestFirst, nameRun)
-	for _, r := range all {
-		r.job = r.key()
-	}
-
-	for _, stemOf := range []func(*namedRun) string{(*namedRun).withoutSuffix, (*namedRun).withoutCounter} {
-		joinByStem(all, stemOf)
-	}
-}
-
-// joinByStem joins single names to the repeated name that is their stem, or else to each other if they take turns.
-func joinByStem(oldestFirst []*namedRun, stemOf func(*namedRun) string) {
+// joinRandomSuffixes joins the names that occur once to the repeated name without their suffix, or else to each other if they take turns.
+func joinRandomSuffixes(oldestFirst []*namedRun) {
 	byJob := groupBy(oldestFirst, func(r *namedRun) string { return r.job })
 	singles := lists.Where(oldestFirst, func(r *namedRun) bool { return len(byJob[r.job]) == 1 })
 
-	for stem, same := range groupBy(singles, stemOf) {
+	for stem, same := range groupBy(singles, (*namedRun).withoutSuffix) {
 		if len(byJob[stem]) > 1 || takeTurns(same) {
 			for _, r := range same {
 				r.job = stem
@@ -131,16 +124,14 @@ func joinByStem(oldestFirst []*namedRun, stemOf func(*namedRun) string) {
 	}
 }
 
-// takeTurns reports whether names look like the slots of one job. Two may be two servers, of which one has stopped. Of more
-// servers, the others still write in the same night.
+// takeTurns reports whether names look like the runs of one job. Of several servers, some write in the same night.
 func takeTurns(oldestFirst []*namedRun) bool {
-	const shortestRotation = 3
 	for i := 1; i < len(oldestFirst); i++ {
 		if oldestFirst[i].time.Estimate().Sub(oldestFirst[i-1].time.Estimate()) < oneNight {
 			return false
 		}
 	}
-	return len(oldestFirst) >= shortestRotation
+	return len(oldestFirst) >= fewestSlots
 }
 
 func (r *namedRun) withoutSuffix() string {
@@ -148,14 +139,5 @@ func (r *namedRun) withoutSuffix() string {
 	for _, m := range randomSuffix.FindAllStringSubmatch(withoutRun(r.path), -1) {
 		words = lists.Where(r.words, func(word string) bool { return word != strings.ToLower(m[1]+m[2]) })
 	}
-	return strings.Join(words, " ")
-}
-
-func (r *namedRun) withoutCounter() string {
-	return strings.Join(lists.Map(r.words, func(word string) string {
-		if numberedServer.MatchString(word) {
-			return word
-		}
-		return digits.ReplaceAllString(word, "#")
-	}), " ")
+	return r.key(words)
 }

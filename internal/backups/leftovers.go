@@ -47,6 +47,7 @@ func (f *Folder) removeLeftovers() {
 			f.Ignored = append(f.Ignored, b.file())
 		case f.IsBeingWritten != nil && f.IsBeingWritten(name):
 			f.Running = append(f.Running, b.file())
+			f.running = append(f.running, b)
 		case unfinishedSuffix.MatchString(name), rsyncTemporary.MatchString(name):
 			f.Ignored = append(f.Ignored, b.file())
 			f.Unfinished = append(f.Unfinished, b)
@@ -59,30 +60,35 @@ func (f *Folder) removeLeftovers() {
 	f.Absent = slices.DeleteFunc(f.Absent, isLeftover)
 }
 
-// FindDiedRuns warns of each job whose last run has left only an unfinished file.
-func (f *Folder) FindDiedRuns() {
-	if f.Target.IsSet() {
-		return
-	}
-
-	isFinished := func(b *Backup) bool { return b.IsGood() || b.IsSealed() }
-	finished := lists.Where(f.NewestFirst(), isFinished)
+// findDiedRuns warns of each job whose last run has left only an unfinished file.
+func (f *Folder) findDiedRuns() {
 	isWarned := map[*Series]bool{}
 	for _, rest := range slices.SortedFunc(slices.Values(f.Unfinished), func(a, b *Backup) int { return Compare(b, a) }) {
-		job := jobWords(finishedName(placeOf(rest.Entry)))
-		ofJob := preferring(finished, func(b *Backup) bool { return slices.Equal(jobWords(placeOf(b.Entry)), job) })
+		ofJob := f.seriesOfLeftover(rest)
+		if len(ofJob) == 0 { // it may be the first run of a job, so any later backup ends the alarm
+			ofJob = lists.Where(f.Series, func(s *Series) bool { return s.LastRun() != nil })
+		}
 		if len(ofJob) == 0 {
 			continue
 		}
 
 		// Beside a good backup of the same run, it is that of an attempt or of a copy.
-		last := ofJob[0]
-		if f.timeOf(rest.Entry).Estimate().Sub(f.timeOf(last.Entry).Estimate()) >= minInterval && !isWarned[last.Series] {
-			isWarned[last.Series] = true
-			text := "the last run did not finish: it left only " + f.RelativePath(rest.file()) + "; check that job"
-			last.Series.Changes.warn(report.Late, text)
+		s := slices.MaxFunc(ofJob, func(a, b *Series) int { return Compare(a.LastRun(), b.LastRun()) })
+		isLater := f.timeOf(rest.Entry).Estimate().Sub(f.timeOf(s.LastRun().Entry).Estimate()) >= minInterval
+		if isLater && !s.IsDropped && !isWarned[s] {
+			isWarned[s] = true
+			s.Changes.warn(report.Late, "the last run did not finish: it left only "+f.RelativePath(rest.file())+"; check that job")
 		}
 	}
+}
+
+// seriesOfLeftover returns the series whose finished runs are named as an unfinished file was to be. An archive may have several.
+func (f *Folder) seriesOfLeftover(rest *Backup) []*Series {
+	words := jobWords(finishedName(placeOf(rest.Entry)))
+	isNamedSo := func(b *Backup) bool {
+		return slices.Equal(jobWords(placeOf(b.Entry)), words) || b.In.Archive != nil && slices.Equal(jobWords(b.In.Archive.Place), words)
+	}
+	return lists.Where(f.Series, func(s *Series) bool { return s.LastRun() != nil && slices.ContainsFunc(s.Backups, isNamedSo) })
 }
 
 // finishedName returns the path that an unfinished file was to get.
@@ -144,10 +150,10 @@ func hasNoFiles(fsys fs.FS, dir string) bool {
 	}) == nil
 }
 
-// IsSuperseded reports whether --latest or --baseline only lists a failed backup, because a later run of its series, or of the one
-// beside which it is an extra, is good or encrypted.
+// IsSuperseded reports whether --latest, --baseline or the retention leaves a failed backup only listed, because a later run of its
+// series, or of the one beside which it is an extra, is good or encrypted.
 func (f *Folder) IsSuperseded(b *Backup) bool {
-	isAccepted := f.Latest || !b.Time.IsZero() && !f.isAfterBaseline(b)
+	isAccepted := f.Latest || !b.Time.IsZero() && !f.isAfterBaseline(b) || b.hasOutlivedItsBase()
 	if !isAccepted || !b.hasFailed() || b.Series == nil {
 		return false
 	}

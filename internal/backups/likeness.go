@@ -94,11 +94,13 @@ func (b *Backup) isWithoutRows() bool { return b.IsSchemaOnly() || b.IsFiltered(
 // shareHours reports whether two backups were made at about the same time of day, as the nightly jobs of one site are.
 func shareHours(a, b *Backup) bool {
 	const spread = 4 * time.Hour
-	if a.Time.IsZero() || b.Time.IsZero() {
-		return true
-	}
+	return a.Time.IsZero() || b.Time.IsZero() || hoursApart(a, b) <= spread
+}
+
+// hoursApart compares the times of day of two backups.
+func hoursApart(a, b *Backup) time.Duration {
 	apart := a.since(b).Abs() % day
-	return min(apart, day-apart) <= spread
+	return min(apart, day-apart)
 }
 
 // kinshipByRows compares the first rows of the tables that two dumps have in common. Those seldom change, so they are the same on one

@@ -13,7 +13,7 @@ func TestUnreadablePositionOfAReplicaIsANote(t *testing.T) {
 	for otherFile, notes := range map[string]int{"db2-relay-bin.index": 1, "binlog.index": 0} {
 		dir := fstest.MapFS{"mysql.ibd": {Data: make([]byte, 64<<10)}, otherFile: {}}
 		newest := &Backup{Entry: &pathlist.Entry{}, progress: progressOfReplica(t.Context(), dir)}
-		s := &Series{Point: &Point{Backup: newest}}
+		s := &Series{Backups: []*Backup{newest}, Point: &Point{Backup: newest}}
 
 		(&Folder{Series: []*Series{s}}).FindStandstills(t.Context())
 		assert.Len(t, s.Changes.Notes, notes, otherFile)

@@ -26,7 +26,9 @@ type Series struct {
 	Periods []Period
 	Changes Changes
 
-	// Successor is a later job of the same server that has its databases, nil if none is known.
+	Deadline Deadline // see FindLateJobs
+
+	// Successor is a job of the same server that renews its databases in its place, nil if none is known.
 	Successor *Series
 	// IsDropped says that the logs drop its only database.
 	IsDropped bool
@@ -102,7 +104,7 @@ func (f *Folder) groupSeries() (all []*Series) {
 // jobsOf returns the job of each backup. One that states nothing about its source belongs to the newest that has a path like its own.
 func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
 	all := lists.Map(newestFirst, func(b *Backup) *jobRun {
-		r := &jobRun{entry: b.Entry, path: b.runPath, time: b.Time, content: b.content(), name: b.job}
+		r := &jobRun{entry: b.Entry, backup: b, path: b.runPath, time: b.Time, content: b.content(), name: b.job}
 		if r.content == "" && b.Kind == Dump && b.In.Archive != nil && b.runPath == b.Place {
 			r.content = "member\x00" + memberName(b.Entry) // with --skip-comments, only that names the database
 		}

@@ -71,7 +71,17 @@ func nightly(name, host, database string, minute int, days ...int) []testDump {
 	})
 }
 
+// inSlots returns the dumps of some nights, in whose name some words take turns for SLOT.
+func inSlots(name, words string, nights int) (dumps []testDump) {
+	slots := strings.Fields(words)
+	for i := range nights {
+		dumps = append(dumps, nightly(strings.ReplaceAll(name, "SLOT", slots[i%len(slots)]), "localhost", "shop", 0, i+1)...)
+	}
+	return dumps
+}
+
 func TestSeriesFollowTheContent(t *testing.T) {
+	const german = "Sonntag Montag Dienstag Mittwoch Donnerstag Freitag Samstag"
 	const local = "localhost"
 	for name, tt := range map[string]struct {
 		dumps []testDump
@@ -99,7 +109,14 @@ func TestSeriesFollowTheContent(t *testing.T) {
 			slices.Concat(nightly("2026-03-DAY-0200db1.sql", local, "shop", 0, 1, 2), nightly("2026-03-DAY-0200db2.sql", local, "shop", 0, 3, 4)),
 			map[string]int{"db1.sql": 2, "db2.sql": 2},
 		},
-		"slots with a counter": {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
+		"weekdays in German":                {inSlots("shop_SLOT.sql", german, 7), map[string]int{"shop.sql": 7}},
+		"weekdays in Russian, as folders":   {inSlots("SLOT/shop.sql", "пн вт ср чт пт сб вс", 7), map[string]int{"shop.sql": 7}},
+		"weekdays that repeat beside dates": {inSlots("shop_2026-03-DAY.SLOT.sql", german, 20), map[string]int{"shop.sql": 20}},
+		"weekdays of two servers": {
+			slices.Concat(inSlots("east/SLOT.sql", german, 7), inSlots("west/SLOT.sql", german, 4)), map[string]int{"east.sql": 7, "west.sql": 4},
+		},
+		"three servers, each on its own night": {inSlots("SLOT-2026-03-DAY.sql", "east west north", 6), map[string]int{"east.sql": 2, "west.sql": 2, "north.sql": 2}},
+		"slots with a counter":                 {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
 		"a dump by hand beside a file that is overwritten": {
 			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}},
 			map[string]int{"shop-before-upgrade.sql": 1, "shop.sql": 1},

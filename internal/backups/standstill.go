@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
@@ -15,18 +16,20 @@ import (
 )
 
 const (
-	// usualPause is the limit without Options.MaxAge. It lets a server rest over a long weekend.
-	usualPause = 100 * time.Hour
+	// longWeekend is how long the position of a replica may stand still without Options.MaxAge.
+	longWeekend = 100 * time.Hour
+	// holidayWeek is that limit if nothing shows a replica. It includes both weekends.
+	holidayWeek = 10 * day
 	// maxProbes is the number of runs that the search for the start of a standstill reads.
 	maxProbes = 12
 )
 
-// FindStandstills warns of each series whose position used to advance, and no longer does. The backups of a stopped replica are
+// FindStandstills warns of each series whose position stands still. The backups of a stopped replica are
 // fresh and whole, but their data is old. An idle server looks the same, so that fails the check, but no backup.
 func (f *Folder) FindStandstills(ctx context.Context) {
 	for _, s := range f.Series {
 		p := s.Point
-		if f.Target.IsSet() || p == nil || p.resumesAfterBackup() || p.isOfIdlePrimary() {
+		if f.Target.IsSet() || p == nil || p.resumesAfterBackup() || p.isOfIdlePrimary() || f.IsRetired(s) {
 			continue
 		}
 
@@ -35,21 +38,34 @@ func (f *Folder) FindStandstills(ctx context.Context) {
 			s.Changes.Notes = append(s.Changes.Notes, "the replica's position in "+newest.Name+" cannot be read, so a stopped replica would not be noticed")
 		}
 
+		// A server that is no replica may have been idle all the time.
 		since, hasAdvanced := f.standsSince(ctx, newest)
-		if newest.since(since) <= cmp.Or(f.MaxAge, usualPause) {
-			continue
-		}
-
-		text := fmt.Sprintf("the position has not advanced since %s; %s is still at %s, like %s. ", DescribeTime(since.Time), newest.Name, newest.progress.text, since.Name)
-		text += prose.Either(newest.progress.isOfReplica, "Its server is a replica: check", "If its server is a replica, check") + " SHOW REPLICA STATUS there"
-		if hasAdvanced {
-			accept := ". If nothing was written, add " + baselineFlag(since.earliestTime())
-			s.standsSince = since.Time
-			s.Changes.warn(report.Late, text+accept)
-		} else if newest.progress.isOfReplica {
-			s.Changes.Notes = append(s.Changes.Notes, text)
+		if newest.since(since) > cmp.Or(f.MaxAge, longWeekend) && (hasAdvanced || newest.progress.isOfReplica) {
+			f.reportStandstill(s, since, hasAdvanced)
 		}
 	}
+}
+
+func (f *Folder) reportStandstill(s *Series, since *Backup, hasAdvanced bool) {
+	newest := s.Point.Backup
+	idle := accepted.Fact{Verb: accepted.Idle, Name: s.Name, Time: since.Time.Reading}
+	if f.Accepted(newest).Has(idle) {
+		return
+	}
+
+	s.standsSince = since.Time
+	text := fmt.Sprintf("the position has not advanced since %s%s; %s is still at %s, like %s. ",
+		DescribeTime(since.Time), prose.If(!hasAdvanced, " or earlier"), newest.Name, newest.progress.text, since.Name)
+	text += prose.Either(newest.progress.isOfReplica, "Its server is a replica: check", "If its server is a replica, check") + " SHOW REPLICA STATUS there"
+
+	mayBePrimary := !newest.progress.isOfReplica && len(newest.origin.applied) == 0
+	if mayBePrimary && newest.since(since) <= cmp.Or(f.MaxAge, holidayWeek) {
+		s.Changes.Notes = append(s.Changes.Notes, text)
+		return
+	}
+
+	idle.Time = newest.Time.Reading // the line has to outlast the retention of the first backup
+	s.Changes.warn(report.Late, text, idle)
 }
 
 // DataTime is Time, except that the point of a series that stands still is dated by the first backup with its position.

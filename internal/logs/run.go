@@ -50,6 +50,12 @@ func (r Run) GoesBeyond(o Offset) bool {
 	return r.Last().number > number
 }
 
+// LacksClosedLog reports whether a whole log lies between the run and a later position.
+func (r Run) LacksClosedLog(o Offset) bool {
+	_, number := splitName(o.Log)
+	return number > r.Last().number+1
+}
+
 // Encloses reports whether the run has the log of a position. If that is the last, its file must reach so far.
 func (r Run) Encloses(o Offset) bool {
 	return r.Has(o.Log) && (r.Last().Name != o.Log || o.Bytes <= r.Last().Size)

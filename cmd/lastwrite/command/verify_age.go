@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // parseAge reads a duration such as 26h or 8d. It returns 0 for "".
@@ -78,7 +80,6 @@ func (r reference) instead(clock time.Time, v *verify.Result) time.Time {
 
 // checkAges applies the limits of the command line, of which each may be 0, and the schedules of the jobs.
 func (o *verifyOptions) checkAges(v *verify.Result, a *invocation.Analysis, now time.Time, maxAge, maxBackupAge time.Duration) {
-	v.DescribeSchedules()
 	if maxAge > 0 {
 		v.RequireAge(maxAge, now)
 	}
@@ -99,6 +100,26 @@ func (o *verifyOptions) checkAges(v *verify.Result, a *invocation.Analysis, now 
 	}
 
 	if o.Until == "" {
-		v.WarnOfOverdueJobs(maxAge, now)
+		v.WarnOfLateJobs(now)
 	}
+}
+
+// describeSchedule states the rule by which the age of a job is judged.
+func (o *verifyOptions) describeSchedule(s report.Series) string {
+	schedule := cmp.Or(s.Schedule, "no schedule")
+	switch {
+	case s.IsDropped:
+		return "its database was dropped"
+	case s.IsRetired:
+		return "retired"
+	case s.Successor != "":
+		return "replaced by " + s.Successor
+	case s.IsManual && (s.Due.IsZero() || o.MaxBackupAge != ""):
+		return "made by hand"
+	case o.MaxBackupAge != "":
+		return schedule + ", may be " + o.MaxBackupAge + " old"
+	case !s.Due.IsZero():
+		return schedule + ", may be " + s.Limit + " old, next due by " + s.Due.UTC().Format("2006-01-02 15:04")
+	}
+	return schedule
 }

@@ -190,23 +190,6 @@ func (o *verifyOptions) printSeries(env invocation.Env, w io.Writer, folder *rep
 	}
 }
 
-func (o *verifyOptions) describeSchedule(s report.Series) string {
-	schedule := cmp.Or(s.Schedule, "no schedule")
-	switch {
-	case s.IsRetired:
-		return "its database was dropped"
-	case s.Successor != "":
-		return "replaced by " + s.Successor
-	case !s.Due.IsZero():
-		return schedule + ", next backup due by " + s.Due.UTC().Format("2006-01-02 15:04")
-	case s.IsManual:
-		return "made by hand"
-	case s.Schedule == "" && o.MaxAge+o.MaxBackupAge == "":
-		return "no schedule, so only --max-backup-age checks its age"
-	}
-	return schedule
-}
-
 func (o *verifyOptions) printLogs(env invocation.Env, w io.Writer, folder *report.Backups) {
 	hidden := len(folder.Logs) - o.limit(len(folder.Logs), maxRanges)
 	for _, logs := range folder.Logs[hidden:] {

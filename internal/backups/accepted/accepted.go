@@ -21,7 +21,7 @@ type Verb string
 const (
 	Retired    Verb = "retired"     // JOB TIME of its last backup
 	Schedule   Verb = "schedule"    // JOB INTERVAL
-	Idle       Verb = "idle"        // JOB TIME of the first backup with its position
+	Idle       Verb = "idle"        // JOB TIME of a backup with the position that stands still
 	Dropped    Verb = "dropped"     // KIND NAME TIME of the last backup that has it
 	Purged     Verb = "purged"      // TABLE TIME of the last backup that has the rows
 	Shrunk     Verb = "shrunk"      // JOB TIME of the last large backup

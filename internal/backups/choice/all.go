@@ -64,8 +64,7 @@ func (c *chooser) verifyAll(ctx context.Context) {
 	})
 	f.Account(ctx)
 	f.FindPoints(ctx, func(*backups.Backup) bool { return true })
-	f.FindStandstills(ctx)
-	f.FindDiedRuns()
+	f.FindLateJobs(ctx)
 	f.ReadHistory(ctx)
 	c.resolveRestore(ctx)
 }

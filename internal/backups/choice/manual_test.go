@@ -167,7 +167,7 @@ func TestAJobIsOverdueByItsRhythm(t *testing.T) {
 
 		result := f.choose(All, true).Verification
 		result.RequireAge(generous, now)
-		result.WarnOfOverdueJobs(generous, now)
+		result.WarnOfLateJobs(now)
 		assert.Empty(t, result.Unmet, name)
 		assert.Equal(t, tt.isOverdue, result.Warnings() > 0, name)
 	}

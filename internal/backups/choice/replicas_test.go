@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -129,7 +131,8 @@ func TestStoppedReplicaIsAWarning(t *testing.T) {
 	nightly := backups.Options{Latest: true, MaxAge: 26 * time.Hour}
 	for _, form := range []string{"mariadb/plain", "mariadb/dump-slave", "unlogged/master-data", "mysql/plain", "mysql/source-data", "mysql/dump-replica"} {
 		server, job, _ := strings.Cut(form, "/")
-		for runs, want := range map[string]int{"*-2?.sql": 0, "*-12-?[07-9].sql": 0, "*-12-*": 1, "*": 1, "*[019].sql": 0} {
+		statesReplica := rank.Int(strings.HasPrefix(job, "dump-")) // only then does it matter that no dump has an earlier position
+		for runs, want := range map[string]int{"*-2?.sql": 0, "*-12-?[07-9].sql": 0, "*-12-*": 1, "*": 1, "*[019].sql": statesReplica} {
 			result := files.folder(t, server, job+"/"+runs).verifyWith(nightly)
 			assert.Equal(t, want, result.Warnings(), "%s, %s", form, runs)
 			assert.Empty(t, result.Unmet)
@@ -138,10 +141,7 @@ func TestStoppedReplicaIsAWarning(t *testing.T) {
 
 	f := files.folder(t, "mariadb", "dump-slave/*")
 	assert.Zero(t, f.verifyWith(backups.Options{}).Warnings(), "three days may be a weekend")
-	_, baseline, _ := strings.Cut(f.verifyWith(nightly).Backups.Series[0].Warning, "--baseline ")
-	var err error
-	nightly.Baseline, err = time.Parse(backups.BaselineLayout, baseline)
-	require.NoError(t, err)
+	f.write(accepted.FileName, night(1), f.verifyWith(nightly).Backups.Series[0].Alarms[0].Accept[0])
 	assert.Zero(t, f.verifyWith(nightly).Warnings())
 }
 

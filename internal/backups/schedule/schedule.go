@@ -1,19 +1,28 @@
-// Package schedule infers from the times of its runs when a job is due.
+// Package schedule infers from the times of its runs how old the newest backup of a job may be.
 package schedule
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
 
 // The units of schedules.
 const (
-	Day   = 24 * time.Hour
-	Week  = 7 * Day
-	Month = 31 * Day
+	Day       = 24 * time.Hour
+	Week      = 7 * Day
+	HalfMonth = 17 * Day // from the 15th to the 1st
+	Month     = 31 * Day
 
 	// MinInterval is the least time between two runs of a job. Backups that are closer are copies or retries.
 	MinInterval = 50 * time.Minute
+	// DefaultLimit is the allowed age without an interval. It lets a weekly job be a day late.
+	DefaultLimit = 8 * Day
+
+	// Drift is how far the end of a run varies, also by a change of the clocks.
+	Drift = 3 * time.Hour
+	// longestRest is the longest pause that a job makes every week. A longer one was left by its retention.
+	longestRest = 4*Day + Drift
 )
 
 // A Schedule is the times of the runs of a job, the newest first. Weekdays are those in the location of each time.
@@ -29,99 +38,92 @@ func New(times []time.Time) (s Schedule) {
 	return s
 }
 
-// Rhythm returns the time between two runs, 0 if the latest ones have no regular interval. Of several it takes the shortest,
+// Interval returns the time between two runs, 0 if the latest ones have no regular interval. Of the last two it takes the shorter,
 // because failures and retention only lengthen them.
-func (s Schedule) Rhythm() time.Duration {
-	const recentIntervals = 4
-	var intervals []time.Duration
-	for i := 1; i < len(s) && i <= recentIntervals; i++ {
-		intervals = append(intervals, s[i-1].Sub(s[i]))
+func (s Schedule) Interval() time.Duration {
+	const recentGaps = 4
+	var gaps, regular []time.Duration
+	for i := 1; i < len(s) && i <= recentGaps; i++ {
+		gaps = append(gaps, s[i-1].Sub(s[i]))
 	}
-	slices.Sort(intervals)
 
-	for i, interval := range intervals {
-		if period := calendarPeriod(interval); period > 0 {
-			return period
-		}
-		if i+1 < len(intervals) && intervals[i+1]-interval <= interval/10 {
-			return intervals[i+1]
+	for i, gap := range gaps {
+		isAlike := func(other time.Duration) bool { return (other - gap).Abs() <= gap/10 }
+		if period := calendarPeriod(gap); period > 0 {
+			regular = append(regular, period)
+		} else if slices.ContainsFunc(slices.Concat(gaps[:i], gaps[i+1:]), isAlike) {
+			regular = append(regular, gap)
 		}
 	}
-	return 0
+	if len(regular) == 0 {
+		return 0
+	}
+	return slices.Min(regular[:min(len(regular), 2)])
 }
 
-// calendarPeriod returns the whole days of an interval that a crontab may have, and otherwise 0.
-func calendarPeriod(interval time.Duration) time.Duration {
-	days := interval.Round(Day)
-	offset := (interval - days).Abs()
-	isMonth := 28*Day <= days && days <= Month
-
-	// The end of a run varies, and so does the clock twice a year.
-	const usualOffset, exactOffset = 3 * time.Hour, 15 * time.Minute
-	switch {
-	case isMonth && offset <= usualOffset:
+// calendarPeriod returns the whole days of a gap that a crontab may have, and otherwise 0.
+func calendarPeriod(gap time.Duration) time.Duration {
+	days := gap.Round(Day)
+	switch offset := (gap - days).Abs(); {
+	case offset > Drift:
+		return 0
+	case 28*Day <= days && days <= Month:
 		return Month
-	case (days == Day || days == Week) && offset <= usualOffset, days <= 14*Day && offset <= exactOffset:
+	case 13*Day <= days && days <= HalfMonth:
+		return HalfMonth
+	case days == Day, days == Week, days < HalfMonth && offset <= 15*time.Minute:
 		return days
 	}
 	return 0
 }
 
-// Due returns the time by which the job should have made the backup after the one of a time. It is zero without a rhythm.
-// lastWrite is the latest known transaction of the server.
-func (s Schedule) Due(newest, lastWrite time.Time) time.Time {
-	if s.Rhythm() == 0 {
-		return time.Time{}
-	}
-
-	// A run may take longer than the last one, and the clock may be set back by an hour.
-	pause := s.usualPause()
-	grace := max(pause/12, 2*time.Hour)
-	next := newest.Add(pause)
-	for next.Sub(newest) < Week && s.restsAt(next, lastWrite) {
-		next = next.Add(min(s.Rhythm(), Day))
-	}
-	return next.Add(grace)
-}
-
-// usualPause returns the longest time between two runs on a working day. A job with a shorter rhythm may rest at night.
-func (s Schedule) usualPause() (longest time.Duration) {
-	if rhythm := s.Rhythm(); rhythm >= Day {
-		return rhythm
-	}
-
+// longestGapOfADay is the usual pause of a job that runs several times a day, because it may rest at night.
+func (s Schedule) longestGapOfADay() (longest time.Duration) {
 	for i := 1; i < len(s); i++ {
 		longest = max(longest, s[i-1].Sub(s[i]))
-		if s[0].Sub(s[i]) >= Day {
+		if s[0].Sub(s[i]) > Day+Drift {
 			return min(longest, Day)
 		}
 	}
 	return Day // no night is known
 }
 
-// restsAt reports whether the job skips the run of a time, as one for working days does.
-func (s Schedule) restsAt(due, lastWrite time.Time) bool {
-	tolerance := min(3*time.Hour, s.Rhythm())
-	oldest := s[len(s)-1]
-	if earlier := due.Add(-Week); oldest.Before(earlier.Add(tolerance)) {
-		return !slices.ContainsFunc(s, func(t time.Time) bool { return t.Sub(earlier).Abs() <= tolerance }) && s.skipsWeekdayOf(due)
+// Allowing returns the allowed age for an interval. A run may take longer than the last one, and the clock may be set back by an hour.
+func Allowing(interval time.Duration) time.Duration { return interval + max(interval/12, 2*time.Hour) }
+
+// Limit returns how old the backup of a time may become. The job must have an interval.
+func (s Schedule) Limit(newest time.Time) time.Duration {
+	interval := s.Interval()
+	pause := interval
+	if interval < Day {
+		pause = s.longestGapOfADay()
+	}
+	for pause < longestRest && s.skipsWeekend(newest.Add(pause)) {
+		pause += Day
 	}
 
-	// The runs of one working week do not show what the job does on a weekend. It may rest if its server does.
-	const mondayToFriday = 4 * Day
-	isWorkingWeek := s[0].Sub(oldest) >= mondayToFriday-tolerance && !slices.ContainsFunc(s, isWeekend)
-	return isWorkingWeek && isWeekend(due) && lastWrite.Before(due)
+	// A run that failed a week ago is no rest, if the week before shows that.
+	rest := s.pauseAfter(newest.Add(-Week))
+	rest = min(rest, cmp.Or(s.pauseAfter(newest.Add(-2*Week)), rest))
+	return max(pause, rest) - interval + Allowing(interval)
 }
 
-// skipsWeekdayOf tells a day of rest from one whose run has failed once.
-func (s Schedule) skipsWeekdayOf(due time.Time) bool {
-	if s.Rhythm() < Day && s.usualPause() > s.Rhythm()*2 { // it has hours of rest too
-		return true
+// pauseAfter returns the time between the run of a time and the next, 0 if there is none or retention may have deleted it.
+func (s Schedule) pauseAfter(run time.Time) (pause time.Duration) {
+	for i := 1; i < len(s); i++ {
+		isThinned := i+1 < len(s) && s[i].Sub(s[i+1]) > longestRest
+		if gap := s[i-1].Sub(s[i]); s[i].Sub(run).Abs() <= Drift && gap <= longestRest && !isThinned {
+			pause = max(pause, gap)
+		}
 	}
-	return !slices.ContainsFunc(s, func(t time.Time) bool { return t.Weekday() == due.Weekday() })
+	return pause
 }
 
-func isWeekend(t time.Time) bool {
-	weekday := t.Weekday()
-	return weekday == time.Saturday || weekday == time.Sunday
+// skipsWeekend reports whether a time is in the weekend of a job that has run from Monday to Friday or Saturday, and on no other day.
+func (s Schedule) skipsWeekend(due time.Time) bool {
+	var hasRun [7]bool
+	for _, t := range s {
+		hasRun[t.Weekday()] = true
+	}
+	return !hasRun[due.Weekday()] && !hasRun[time.Sunday] && !slices.Contains(hasRun[time.Monday:time.Saturday], false)
 }

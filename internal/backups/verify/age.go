@@ -1,12 +1,12 @@
 package verify
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -15,11 +15,6 @@ import (
 )
 
 const day = schedule.Day
-
-// longestPause is how old a backup without a rhythm may be under any --max-age. It lets a weekly job be a day late.
-const longestPause = 8 * day
-
-var periods = map[string]time.Duration{"weekly": 7 * day, "monthly": 31 * day, "yearly": 366 * day}
 
 // An ageLimit is a flag, and the time of a series to which it applies.
 type ageLimit struct {
@@ -61,8 +56,11 @@ func (r *Result) entriesOf(series string) []report.Backup {
 
 // isRenewed reports whether a series has to be recent. Otherwise others have its databases, and those have to be.
 func (r *Result) isRenewed(s report.Series) bool {
-	hasJob := slices.ContainsFunc(r.Backups.Series, func(other report.Series) bool { return !other.IsManual && other.Newest != nil })
-	return s.Successor == "" && !s.IsRetired && (!s.IsManual || !hasJob)
+	isJob := func(s report.Series) bool { return s.Successor == "" && !s.IsRetired && !s.IsManual }
+	if s.IsManual && !s.IsRetired {
+		return !slices.ContainsFunc(r.Backups.Series, func(other report.Series) bool { return isJob(other) && other.Newest != nil })
+	}
+	return isJob(s)
 }
 
 // require applies a limit. While the job that writes a series is current, a weekly or monthly extra has its period in addition.
@@ -90,7 +88,7 @@ func (r *Result) require(a ageLimit, now time.Time) {
 
 		allowed := a.limit
 		if slices.ContainsFunc(current, func(other report.Series) bool { return other.Period != s.Period }) {
-			allowed += periods[s.Period]
+			allowed += backups.PeriodLength(s.Period)
 		}
 
 		// Nothing in the files tells a job that was ended from one that has died, so no time ends this failure.
@@ -98,9 +96,11 @@ func (r *Result) require(a ageLimit, now time.Time) {
 		if text == "" || r.hasUncheckedSince(s, now.Add(-allowed)) {
 			continue
 		}
-		s.Verdict = report.BackupBad
-		s.Reason = cmp.Or(s.Reason, text)
-		r.Unmet = append(r.Unmet, prose.If(len(all) > 1, "%s: ", s.Name)+text+prose.If(len(current) > 0, "; if that job has ended, use --exclude"))
+		alarm := report.Alarm{Word: report.Late, Text: prose.If(len(all) > 1, "%s: ", s.Name) + text}
+		if len(current) > 0 { // otherwise the folder may be an old copy, or the clock may be wrong
+			alarm.Accept = s.Retirement
+		}
+		r.raise(s, alarm)
 
 		if r.isTooOld == nil {
 			r.isTooOld = map[string]bool{}
@@ -117,77 +117,49 @@ func (r *Result) End() time.Time {
 	return endOf(r.Backups, nil) // old bundles state none
 }
 
-// DescribeSchedules notes how often each job has run.
-func (r *Result) DescribeSchedules() {
-	for i := 0; r.Backups != nil && i < len(r.Backups.Series); i++ {
-		s := &r.Backups.Series[i]
-		switch rhythm := r.scheduleOf(s).Rhythm(); rhythm {
-		case 0:
-		case day:
-			s.Schedule = "daily"
-		case schedule.Week:
-			s.Schedule = "weekly"
-		case schedule.Month:
-			s.Schedule = "monthly"
-		default:
-			s.Schedule = "every " + age(rhythm.Round(time.Hour))
-		}
+// describeInterval returns "" for 0.
+func describeInterval(interval time.Duration) string {
+	names := map[time.Duration]string{0: "", day: "daily", schedule.Week: "weekly", schedule.HalfMonth: "twice a month", schedule.Month: "monthly"}
+	if name, isNamed := names[interval]; isNamed {
+		return name
 	}
+	return "every " + age(interval.Round(time.Hour))
 }
 
-func (r *Result) scheduleOf(s *report.Series) schedule.Schedule {
-	return schedule.New(lists.Map(r.entriesOf(s.Name), func(b report.Backup) time.Time { return onItsClock(b.Clock()) }))
-}
-
-// onItsClock returns the estimate of a time with the weekday that its job has seen.
-func onItsClock(t wallclock.Time) time.Time {
-	east := t.Reading.Sub(t.Estimate())
-	return t.Estimate().In(time.FixedZone("", int(east/time.Second)))
-}
-
-// WarnOfOverdueJobs follows DescribeSchedules, and RequireAge with the same limit, which may be 0. Logs keep a restorable point recent
-// after the job that makes the backups has died.
-func (r *Result) WarnOfOverdueJobs(limit time.Duration, now time.Time) {
+// WarnOfLateJobs compares the deadlines with the clock. It follows RequireAge: logs keep a restorable point recent after the job
+// that makes the backups has died.
+func (r *Result) WarnOfLateJobs(now time.Time) {
 	end := r.End()
 	for i := 0; r.Backups != nil && i < len(r.Backups.Series); i++ {
 		s := &r.Backups.Series[i]
 		made, ok := r.backupTime(*s)
-		isDated := ok && !made.IsZero()
-		if !isDated || !r.isRenewed(*s) || r.isTooOld[s.Name] {
-			continue
+		if !ok || !r.isRenewed(*s) {
+			s.Due, s.Limit = time.Time{}, ""
 		}
 
-		// A later run that lacks data has a verdict of its own.
-		if b := lists.First(r.entriesOf(s.Name), func(b report.Backup) bool { return b.IsIncomplete }); b.Time.After(made.Estimate()) {
-			made = b.Clock()
-		}
-
-		lastWrite, _ := r.newestTime(*s)
-		if due := r.scheduleOf(s).Due(onItsClock(made), lastWrite.Estimate()); !due.IsZero() {
-			s.Due = made.Latest().Add(due.Sub(made.Estimate())) // it has to be overdue in every zone
-		} else if limit > 0 {
-			s.Due = made.Latest().Add(max(limit, longestPause, periods[s.Period]+day))
-		}
-
-		isOverdue := !s.Due.IsZero() && now.After(s.Due) && len(r.Backups.Running) == 0
-		if isOverdue && !r.hasUncheckedSince(s, made.Estimate()) {
-			r.raise(s, report.Alarm{Word: report.Late, Text: r.describeOverdue(s, ageAt(now, made), end.After(s.Due)), IsWarning: true})
+		isReported := r.isTooOld[s.Name] || slices.ContainsFunc(s.Alarms, func(a report.Alarm) bool {
+			return len(a.Accept) > 0 && slices.Equal(a.Accept, s.Retirement)
+		})
+		if !s.Due.IsZero() && now.After(s.Due) && !isReported && !r.hasUncheckedSince(s, made.Estimate()) {
+			text := r.describeDelay(s, ageAt(now, made)) + adviseOnDelay(s, now.Sub(made.Latest()), end.After(s.Due))
+			r.raise(s, report.Alarm{Word: report.Late, Text: text, Accept: s.Retirement, IsWarning: true})
 		}
 	}
 }
 
-// describeOverdue tells a job that has stopped while other files arrived from a folder that may only be an old copy.
-func (r *Result) describeOverdue(s *report.Series, since string, hasNewerFiles bool) string {
-	text := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup is " + since + " old" +
-		prose.If(s.Schedule != "", ", but its job ran %s", s.Schedule)
-	if hasNewerFiles {
-		return text + "; check that job. If it has ended, use --exclude, and for another schedule --max-backup-age"
-	}
+func (r *Result) describeDelay(s *report.Series, since string) string {
+	subject := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup"
+	return subject + " is " + since + " old, but " + prose.Either(s.Schedule != "", "its job ran "+s.Schedule, "a job without a schedule has "+s.Limit)
+}
 
-	if s.Verdict == report.BackupGood && s.Encrypted.IsZero() && r.IsDeep {
-		text += ". It can be restored"
+// adviseOnDelay tells a job that has stopped while other files arrived from a folder that may only be an old copy.
+func adviseOnDelay(s *report.Series, delay time.Duration, hasNewerFiles bool) string {
+	text := "; check that job" + prose.If(!hasNewerFiles, ", or add --as-of end if this is an old copy of the folder")
+	longer := lists.First([]time.Duration{schedule.Week, schedule.HalfMonth, schedule.Month}, func(d time.Duration) bool { return d > delay })
+	if longer > 0 {
+		text += ". If it now runs less often, state that instead of its end: " + accepted.Fact{Verb: accepted.Schedule, Name: s.Name, Interval: longer}.String()
 	}
-	return text + "; check that job, or add --as-of end if this is an old copy of the folder"
+	return text
 }
 
 // hasUncheckedSince reports whether a recent backup of a series could not be checked, so that its age is unknown.

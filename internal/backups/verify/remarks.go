@@ -70,9 +70,6 @@ func (r *Result) folderNotes() (texts []string) {
 		texts = append(texts, shortList(lists.Map(extras, func(s report.Series) string { return s.Name }))+
 			": no limit on the age applies, because other backups have the same databases. Check another server's backups by themselves")
 	}
-	if dropped := lists.Where(folder.Series, func(s report.Series) bool { return s.IsRetired }); len(dropped) > 0 {
-		texts = append(texts, shortList(lists.Map(dropped, func(s report.Series) string { return s.Name }))+": no limit on the age applies, because the database was dropped")
-	}
 	if len(folder.Running) > 0 {
 		texts = append(texts, "still being written: "+shortList(folder.Running))
 	}

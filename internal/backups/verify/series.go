@@ -13,7 +13,12 @@ import (
 
 func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: s.Period(), IsManual: s.IsExtra()}
-	d.IsRetired = s.IsDropped
+	d.IsRetired, d.IsDropped = f.IsRetired(s), s.IsDropped
+	d.Retirement = []string{s.Retirement().String()}
+	d.Schedule, d.Due = describeInterval(s.Deadline.Interval), s.Deadline.Due
+	if s.Deadline.Limit > 0 {
+		d.Limit = age(s.Deadline.Limit)
+	}
 	d.Periods = lists.Map(s.Periods, describePeriod)
 	if s.Successor != nil {
 		d.Successor = s.Successor.Name

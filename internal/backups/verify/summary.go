@@ -39,12 +39,12 @@ func (r *Result) failures() (texts []string) {
 	return texts
 }
 
-// warnedSeries returns the series with a warning that needs attention. That of a retired series does not.
+// warnedSeries returns the series with a warning.
 func (r *Result) warnedSeries() []report.Series {
 	if r.Backups == nil {
 		return nil
 	}
-	return lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" && !s.IsRetired })
+	return lists.Where(r.Backups.Series, func(s report.Series) bool { return s.Warning != "" })
 }
 
 // FailOnWarnings lets each warning fail its series, and so the check.
@@ -56,7 +56,7 @@ func (r *Result) FailOnWarnings() {
 	}
 
 	for i := range r.Backups.Series {
-		if s := &r.Backups.Series[i]; s.Warning != "" && !s.IsRetired {
+		if s := &r.Backups.Series[i]; s.Warning != "" {
 			s.Verdict, s.Reason = report.BackupBad, cmp.Or(s.Reason, s.Warning)
 		}
 	}

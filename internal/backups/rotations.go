@@ -1,0 +1,110 @@
+package backups
+
+import (
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/internal/backups/schedule"
+	"github.com/lastwrite/lastwrite/kit/lists"
+)
+
+// A rotation is runs with the same content whose names differ in one word, as weekdays in any language or counters do. That word
+// names a slot. It could as well name a server, so only the times and the contents decide.
+
+const (
+	// fewestSlots is how many names can show a rotation. Two may be two servers, of which one has stopped.
+	fewestSlots = 3
+	// workingWeek is how many are needed if something else suggests servers.
+	workingWeek = 5
+)
+
+// numberedServer matches the words whose numbers seldom count runs.
+var numberedServer = regexp.MustCompile(`^((db|web|app|` + serverWords + `)?\d+|\pL*33\d\d)$`)
+
+// A slotRun is a run, and the word of its name that may be a slot.
+type slotRun struct {
+	*namedRun
+	at int
+}
+
+func (r slotRun) slot() string { return r.words[r.at] }
+
+func (r slotRun) stem() string { return r.key(slices.Concat(r.words[:r.at], r.words[r.at+1:])) }
+
+// joinRotations gives the runs of each rotation the job of their name without the slot.
+func joinRotations(oldestFirst []*namedRun) {
+	var candidates []slotRun
+	for _, r := range oldestFirst {
+		for at := range r.words {
+			candidates = append(candidates, slotRun{r, at})
+		}
+	}
+
+	// A job may fill a daily and a monthly slot in one night.
+	groups := groupBy(candidates, func(r slotRun) string { return r.stem() + "\x00" + scheduleOf(r.entry) })
+	for _, key := range slices.Sorted(maps.Keys(groups)) {
+		if runs := groups[key]; isRotation(runs) {
+			for _, r := range runs {
+				r.job = r.stem()
+			}
+		}
+	}
+}
+
+func isRotation(oldestFirst []slotRun) bool {
+	slots := len(groupBy(oldestFirst, slotRun.slot))
+	if slots < fewestSlots {
+		return false
+	}
+
+	turns := turnsOf(oldestFirst)
+	interval := schedule.New(lists.Map(turns, func(r slotRun) time.Time { return r.time.Estimate() })).Interval()
+	if interval == 0 || areOfSeveralServers(turns) {
+		return false
+	}
+
+	isCalendar := interval == day || interval >= schedule.Week
+	return slots >= workingWeek || isCalendar && len(turns) == slots && !slices.ContainsFunc(turns, slotRun.mayNameAServer)
+}
+
+// mayNameAServer is true for the usual names of servers, and for a directory without a counter.
+func (r slotRun) mayNameAServer() bool {
+	isDirectory := !slices.Contains(splitWords(path.Base(r.path)), r.slot())
+	return r.content == "" || numberedServer.MatchString(r.slot()) || isDirectory && !digits.MatchString(r.slot())
+}
+
+// turnsOf returns the first run of each turn of a slot. It returns nil if the slots do not take turns: the jobs of several servers
+// write in the same night, or one after the other for more than a day.
+func turnsOf(oldestFirst []slotRun) (turns []slotRun) {
+	for _, r := range oldestFirst {
+		if len(turns) == 0 {
+			turns = append(turns, r)
+			continue
+		}
+
+		last := turns[len(turns)-1]
+		switch since := r.time.Estimate().Sub(last.time.Estimate()); {
+		case r.slot() != last.slot() && since < oneNight:
+			return nil
+		case r.slot() != last.slot(), since > schedule.Week-schedule.Drift:
+			turns = append(turns, r)
+		case since > day-schedule.MinInterval:
+			return nil
+		}
+	}
+	return turns
+}
+
+// areOfSeveralServers reports whether the positions or the rows of the runs that were read deny one history.
+func areOfSeveralServers(oldestFirst []slotRun) bool {
+	read := lists.Where(oldestFirst, func(r slotRun) bool { return r.backup != nil && r.backup.IsGood() })
+	for i := 1; i < len(read); i++ {
+		if earlier, later := read[i-1].backup, read[i].backup; later.contradicts(earlier) || kinshipByRows(earlier, later) == differentServers {
+			return true
+		}
+	}
+	return false
+}
