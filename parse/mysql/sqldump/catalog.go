@@ -63,26 +63,33 @@ func (p *parser) noteDefinition(text []byte, created *table) {
 	}
 
 	if created == nil && verb == "CREATE" {
-		p.noteObject(ddl.Parse(string(text[:min(len(text), HeadSize)]), p.database))
+		p.noteObject(p.objectOf(text))
 	} else if bytes.Contains(bytes.ToUpper(text), []byte("REFERENCES")) { // phpMyAdmin adds foreign keys with ALTER TABLE
 		p.noteParents(ddl.Parse(string(text), p.database))
 	}
 }
 
-func (p *parser) noteObject(statement *ddl.Statement) {
-	kind := objectKinds[statement.Kind]
-	if kind == "" || IsSystemDatabase(statement.Places[0].Database) || len(p.Objects) == maxNames {
-		return
+// objectOf returns the object that a statement creates. Its kind is "" if that is none.
+func (p *parser) objectOf(create []byte) Object {
+	statement := ddl.Parse(string(create[:min(len(create), HeadSize)]), p.database)
+	object := Object{Kind: objectKinds[statement.Kind]}
+	if object.Kind != "" {
+		object.TableName = nameAt(statement.Places[0])
 	}
-
-	object := Object{Kind: kind, TableName: nameAt(statement.Places[0])}
-	if kind == Trigger && len(statement.Places) > 1 {
+	if object.Kind == Trigger && len(statement.Places) > 1 {
 		object.On = statement.Places[1].Object
+	}
+	return object
+}
+
+func (p *parser) noteObject(object Object) {
+	if object.Kind == "" || IsSystemDatabase(object.Database) || len(p.Objects) == maxNames {
+		return
 	}
 	p.Objects = append(p.Objects, object)
 
 	// Several programs first create an empty table that stands in for the view.
-	if t := p.tables[object.TableName]; kind == View && t != nil && t.rows == 0 {
+	if t := p.tables[object.TableName]; object.Kind == View && t != nil && t.rows == 0 {
 		delete(p.tables, object.TableName)
 		delete(p.Shapes, object.TableName)
 	}

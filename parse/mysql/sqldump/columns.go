@@ -104,14 +104,14 @@ func (c column) reservedBytes(charset string) int {
 	return size
 }
 
-// endDefinition takes the last line of a definition. Only the columns of a table whose values may be refused are needed afterwards.
+// endDefinition takes the last line of a definition. Only the columns of a table whose values are checked are needed afterwards.
 func (p *parser) endDefinition(t *table, line []byte) {
 	if p.WideTable.Table == "" && t.isTooWide(submatch(columnCharset, withoutQuoted(line))) {
 		p.WideTable = t.name
 	}
 
 	for _, c := range t.columns {
-		if c.isGenerated || c.isJSON {
+		if c.isGenerated || c.isJSON || c.isBinary() {
 			return
 		}
 	}

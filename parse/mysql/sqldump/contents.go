@@ -25,7 +25,8 @@ const maxNames = 1 << 20
 
 type table struct {
 	name         TableName
-	columns      []column // see endDefinition
+	columns      []column        // see endDefinition
+	binary       []*binaryColumn // by the number of the value in a row, with nil for the others
 	isCreated    bool
 	isDumped     bool
 	isFiltered   bool
@@ -257,6 +258,7 @@ func (p *parser) endSection() {
 func (p *parser) summarize() {
 	p.summarizeAppliedGTIDs()
 	p.summarizeOmissions()
+	p.summarizeAlteration()
 	p.Sort()
 	if p.HasSeveralPositions {
 		p.LogFile, p.LogOffset, p.GTIDs, p.GTIDSet = "", 0, "", ""

@@ -11,9 +11,10 @@ import (
 
 // A Refusal is a whole statement that the server of a dump rejects with any settings. The client stops there.
 type Refusal struct {
-	Kind  RefusalKind // "" if there is none
-	Line  int64
-	Table TableName
+	Kind   RefusalKind // "" if there is none
+	Line   int64
+	Table  TableName  // or the stored program
+	Object ObjectKind // of a program whose end is refused, otherwise ""
 }
 
 // A RefusalKind is the predicate of a sentence about a line.
@@ -50,7 +51,7 @@ func (p *parser) checkProgram(text []byte) bool {
 
 func (p *parser) refuse(kind RefusalKind, table TableName) {
 	if p.Refusal.Kind == "" {
-		p.Refusal = Refusal{kind, p.in.line(), table}
+		p.Refusal = Refusal{Kind: kind, Line: p.in.line(), Table: table}
 	}
 }
 

@@ -39,6 +39,7 @@ type scanner struct {
 	zeroLine int64 // of the first NUL byte
 
 	hasQuestionMark bool // in a string
+	encoding        encodingCheck
 
 	keepsSum bool
 	sum      uint32 // of the text before buffer[summed]
@@ -109,6 +110,7 @@ func (s *scanner) fill() {
 	n, s.err = s.source.Read(s.buffer[kept:cap(s.buffer)])
 	s.buffer = s.buffer[:kept+n]
 	s.size += int64(n)
+	s.encoding.add(s.buffer[kept:])
 	if n > 0 {
 		s.lastByte = s.buffer[kept+n-1]
 	}

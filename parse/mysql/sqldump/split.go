@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
@@ -114,7 +115,12 @@ func (p *parser) readOtherStatement(line []byte) {
 		return
 	}
 
-	hides := p.delimiter != ";" && p.checkProgram(bytes.TrimSuffix(captured, []byte(p.delimiter)))
+	hides := false
+	if p.delimiter != ";" {
+		program := p.repairEnd(bytes.TrimSuffix(captured, []byte(p.delimiter)), start.offset)
+		hides = p.checkProgram(program)
+		captured = slices.Concat(program, []byte(p.delimiter))
+	}
 	if p.splitter == nil {
 		return
 	}

@@ -63,7 +63,10 @@ type Summary struct {
 	UndefinedLine int64  // of the first rows for a table that the dump does not create, 0 if there are none
 	LossyCharset  string // the dump's character set, if a table has a larger one and its rows have question marks
 
+	Alteration Alteration // the first one
+
 	Refusal       Refusal // the first one
+	NeedsComments Object  // the first one that only a client with --comments loads as it is; zero if there is none
 	RefusedValues map[TableName]RefusedValues
 	WideTable     TableName // the first one that InnoDB's strict mode refuses by default; zero if there is none
 }

@@ -42,7 +42,8 @@ type parser struct {
 	hasBrackets bool  // the program writes DISABLE KEYS and ENABLE KEYS around the rows of a table
 	bareLine    int64 // of the first data section without them
 
-	hasStatements bool // one was read
+	hasStatements bool       // one was read
+	end           programEnd // of the last statement
 
 	// repeat is a newline and the last INSERT up to its rows, "" if that is not known. Most statements of a dump begin as the one before.
 	repeat        string
@@ -141,12 +142,13 @@ func (p *parser) check(isWhole bool) {
 
 // readStatement reads up to the delimiter. created is the table that the statement creates, or nil.
 func (p *parser) readStatement(created *table) (isWhole bool) {
+	p.end = programEnd{}
 	for depth := 0; ; {
 		c, ok := p.in.skipTo(statementStops)
 		switch {
 		case !ok:
 			return false
-		case p.in.accept(p.delimiter):
+		case p.in.accept(p.delimiter), p.skipCommentedEnd():
 			return depth == 0
 		case c == '\'', c == '"', c == '`':
 			if !p.in.skipQuoted(c, true, !p.lacksEscapes) {
@@ -154,10 +156,15 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 			}
 			continue
 		case p.in.skipComment():
+			if c == '/' && p.end.commentEnd == 0 {
+				p.end.commentEnd = p.in.offset()
+			}
 			continue
 		}
 		p.in.at++
 		switch {
+		case c == ';':
+			p.end.semicolon = p.in.offset() - 1
 		case c == '(':
 			depth++
 		case c == ')':
@@ -196,6 +203,7 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	t := p.tableNamed(target)
 	if t.firstRowLine == 0 {
 		t.firstRowLine = p.in.line()
+		p.findBinaryColumns(t)
 	}
 	p.checkValues(t)
 	if !p.skipToValues() {
@@ -258,16 +266,16 @@ func (p *parser) readRows(t *table) (isWhole bool) {
 }
 
 // sampleRow calls readRow, and notes the checksum of the beginning of a table's first rows.
-func (p *parser) sampleRow(t *table, readRow func() int) (values int) {
+func (p *parser) sampleRow(t *table, readRow func(*table) int) (values int) {
 	const sampledRows, sampledBytes = 16, 256
 	if len(t.samples) == sampledRows {
-		return readRow()
+		return readRow(t)
 	}
 
 	var text [sampledBytes]byte
 	length := int64(copy(text[:], p.in.peek(sampledBytes)))
 	start := p.in.offset()
-	values = readRow()
+	values = readRow(t)
 	t.samples = append(t.samples, crc32.ChecksumIEEE(text[:min(length, p.in.offset()-start)]))
 	return values
 }
@@ -296,14 +304,14 @@ func (p *parser) skipToValues() bool {
 }
 
 // readRow returns the number of values in a row, 0 if it is damaged. mysqldump writes only literals, and escapes their newlines.
-func (p *parser) readRow() (values int) {
+func (p *parser) readRow(t *table) (values int) {
 	if !p.in.accept("(") {
 		return 0
 	}
 	for values = 1; ; {
 		switch c, _ := p.in.skipTo(rowStops); c {
 		case '\'':
-			if !p.in.skipQuoted(c, false, true) {
+			if !p.readString(t, values-1) {
 				return 0
 			}
 		case ',':
@@ -322,8 +330,16 @@ func (p *parser) readRow() (values int) {
 	}
 }
 
+// readString skips the value with a number in its row, and reports whether it is closed.
+func (p *parser) readString(t *table, number int) bool {
+	if number < len(t.binary) && t.binary[number] != nil {
+		return p.readBinary(t.binary[number])
+	}
+	return p.in.skipQuoted('\'', false, true)
+}
+
 // readExpressions is readRow for the other programs, which also write calls of functions, double quotes and newlines in strings.
-func (p *parser) readExpressions() (values int) {
+func (p *parser) readExpressions(*table) (values int) {
 	if !p.in.accept("(") {
 		return 0
 	}
