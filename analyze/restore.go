@@ -194,6 +194,7 @@ type KeptDump struct {
 
 	LacksRoutines bool `json:"lacks_routines,omitempty"` // it has no stored procedures and functions, even if its server had some
 	HasWideTable  bool `json:"has_wide_table,omitempty"` // InnoDB's strict mode would refuse it
+	NeedsComments bool `json:"needs_comments,omitempty"` // a client that strips comments would break a trigger or an event
 
 	Into string `json:"-" report:"-"` // the database for a dump that selects none, "" for any other
 }

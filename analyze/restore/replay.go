@@ -37,7 +37,11 @@ func WithReplay(bootstrap, check recovery.Action, transactions uint64) []recover
 // replayClientOptions override option files: with force, the client would skip a failed statement and still succeed. MySQL's client
 // sends the decoder's comments as statements, which the server rejects within a logged CREATE TABLE ... SELECT (measured with 8.4.2).
 func (r *restoreRun) replayClientOptions() string {
-	return "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G" + prose.If(!r.isMariaDB(), " --skip-comments")
+	const options = "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G"
+	if d := r.Set.Dump; d != nil && d.NeedsComments { // otherwise its load fails, or loses a part of a trigger
+		return options + " --comments"
+	}
+	return options + prose.If(!r.isMariaDB(), " --skip-comments")
 }
 
 // replayLog names the binary log of the replay, which is deleted after it. The shutdown saves its GTIDs in a table.

@@ -80,12 +80,20 @@ func (c *census) occupyAboveFailures(entries []*pathlist.Entry) {
 		name := cleanPath(e)
 		isLooseFile := !e.IsDir && e.LinksTo == "" && e.In != nil && e.In.Archive == nil
 		isFailedFile := isLooseFile && !isUnremarkable(e) && c.backupPatterns[pattern(pathlist.Decrypted(name))]
-		isUnreadBackup := e.IsForeign && len(c.memberPatterns) == 0
-		if !isFailedFile && !isUnreadBackup || e.IsArgument() {
+		if !isFailedFile && !c.isForeignBackup(e) || e.IsArgument() {
 			continue
+		}
+
+		// An entry that is named like an unread backup, and holds nothing, is a failed run of its job.
+		isOfJob := e.IsForeign && !e.IsRepository
+		if isOfJob {
+			c.backupPatterns[pattern(name)] = true
 		}
 		for dir := path.Dir(name); !c.occupied[dir]; dir = path.Dir(dir) {
 			c.occupied[dir] = true
+			if isOfJob {
+				c.backupPatterns[pattern(dir)] = true
+			}
 		}
 	}
 }
@@ -175,7 +183,7 @@ func (c *census) isMeantAsBackup(e *pathlist.Entry) bool {
 		return false
 	}
 	isEmptyBareDump := !e.IsDir && e.Size == 0 && c.hasBareDumps[path.Dir(name)] && path.Ext(name) == ""
-	if isEmptyBareDump || e.IsForeign && len(c.memberPatterns) == 0 && !e.IsArgument() {
+	if isEmptyBareDump || c.isForeignBackup(e) {
 		return true
 	}
 	isStream := e.Signature == source.StreamContent || e.Signature == source.MixedStreamContent
@@ -185,6 +193,12 @@ func (c *census) isMeantAsBackup(e *pathlist.Entry) bool {
 		return true
 	}
 	return len(c.backupPatterns) > 0 && c.backupPatterns[pattern(pathlist.Decrypted(name))]
+}
+
+// isForeignBackup reports whether a directory in a format that is not read gets a verdict. Of a whole path without a known fault, the
+// analysis says what it is.
+func (c *census) isForeignBackup(e *pathlist.Entry) bool {
+	return e.IsForeign && len(c.memberPatterns) == 0 && (!e.IsArgument() || !e.Defect.IsLimit)
 }
 
 // isCompanion recognizes the records of a stream, the encrypted form of a backup, and a link to another entry.

@@ -69,7 +69,11 @@ func (b *Backup) ReadDump(ctx context.Context) {
 	} else {
 		err = b.Entry.Read(ctx, func(content io.Reader, compressions []string) (err error) {
 			b.compressions = compressions
-			b.Summary, err = sqldump.Read(content)
+			if b.IsOfIncus {
+				b.Summary, err = readIncusDump(content)
+			} else {
+				b.Summary, err = sqldump.Read(content)
+			}
 			return err
 		})
 	}

@@ -38,7 +38,8 @@ func isLoadable(b *backups.Backup) bool {
 		return false
 	}
 	isPartial := b.IsSchemaOnly() || b.IsFiltered()
-	return !isPartial && !b.IsDir && !b.IsSplitInArchive() && !b.IsOfWholeServer()
+	isForClient := !b.IsOfIncus && !b.IsDir
+	return !isPartial && isForClient && !b.IsSplitInArchive() && !b.IsOfWholeServer()
 }
 
 // whyOmitted returns a clause, and a sentence without its period or "".
@@ -65,6 +66,9 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		return "this SQL dump was made with --where, so it has only some rows", ""
 	case b.IsSplitInArchive():
 		return "the parts of this SQL dump are inside an archive", "Unpack it, and pass the result"
+	case b.IsOfIncus:
+		return "this is a complete SQL dump of Incus or LXD, not a data directory",
+			"To read its rows, load it into a new file with sqlite3. A restore needs a copy of the directory database"
 	case b.Kind == backups.Dump && b.IsDir:
 		point = pointOf(b)
 		return fmt.Sprintf("this dump reaches %s, but needs a running server", point), prose.Sentence(point.LoadOfDirectory())
@@ -75,7 +79,7 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 				recovery.Line("--until %s", fmt.Sprintf("%s:%d", r.End.File, r.End.Offset))
 	case isLoadable(b):
 		return fmt.Sprintf("this is a complete SQL dump of %s, not a data directory", point),
-			"Load " + b.Path + " into a running server with its client"
+			"Load " + b.Path + " into a running server with its client" + prose.If(b.Summary.NeedsComments.Kind != "", " and --comments")
 	}
 	return fmt.Sprintf("this backup of %s is not used", point), "To restore it, add " + recovery.Line("--choose %s", b.Name) +
 		prose.If(b.Kind == backups.Copy, ". If it is another member, add --backup=false")

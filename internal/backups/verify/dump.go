@@ -21,6 +21,8 @@ func (e *examination) examineDump() {
 	case e.Fault != nil:
 		e.addDefect(fileIsReadable, e.Fault, path.Base(e.Path))
 		return
+	case e.IsOfIncus:
+		e.examineIncusDump()
 	case !e.IsDir && s.Program == "":
 		e.examineUnknownProgram()
 	case !e.IsDir:
@@ -50,6 +52,7 @@ func (e *examination) examineDump() {
 		e.addCaveat("the dump is not complete: --where has selected the rows of " + prose.Count(n, "table"))
 	}
 	e.examineRefusal()
+	e.examineValues()
 	if s.HasSeveralPositions {
 		e.addCaveat(backups.SeveralPositions)
 	}
@@ -74,6 +77,10 @@ func (e *examination) examineRefusal() {
 		e.addCaveat("the rows of " + e.quoteTable(s.WideTable) + " are too wide for InnoDB's strict mode (error 1118); restore and dump turn that off, " +
 			"and a load by hand needs SET innodb_strict_mode = 0")
 	}
+	if o := s.NeedsComments; o.Kind != "" {
+		e.addCaveat("a load by hand needs the client's option --comments: without it, a comment in the first line of the " + string(o.Kind) + " " +
+			e.quoteTable(o.TableName) + " stops the load, or removes statements")
+	}
 	if s.Refusal.Kind == "" || e.rewritesStatements {
 		return
 	}
@@ -82,9 +89,45 @@ func (e *examination) examineRefusal() {
 	if s.Refusal.Kind == sqldump.HidingProgram {
 		remedy = "find out who created it, and drop it"
 	}
+	subject := e.quoteTable(s.Refusal.Table)
+	if s.Refusal.Object != "" {
+		subject = "the " + string(s.Refusal.Object) + " " + subject
+		remedy = "create it again without that ending"
+	}
 	text := fmt.Sprintf("the SQL dump does not load: line %d, for %s, %s; %s. lastwrite dump writes its databases so that they load",
-		s.Refusal.Line, e.quoteTable(s.Refusal.Table), s.Refusal.Kind, remedy)
+		s.Refusal.Line, subject, s.Refusal.Kind, remedy)
 	e.contradict(statementsLoad, text, path.Base(e.Path))
+}
+
+// valuesAreIntact is a premise only where values are proven to be altered.
+const valuesAreIntact analyze.PremiseID = "backup-values-intact"
+
+func (e *examination) examineValues() {
+	a := e.Summary.Alteration
+	if a.Kind == "" {
+		return
+	}
+
+	e.names.Add(analyze.ColumnName, a.Column)
+	text := fmt.Sprintf("the SQL dump has destroyed binary values: from line %d on, those of %s.%s %s; "+
+		"let no program treat the dump as text, or add --hex-blob to the job", a.Line, e.quoteTable(a.Table), a.Column, a.Kind)
+	e.contradict(valuesAreIntact, text, path.Base(e.Path))
+}
+
+func (e *examination) examineIncusDump() {
+	s := e.Summary
+	file := path.Base(e.Path)
+	if s.Flaw.Kind != "" {
+		e.contradict(fileIsReadable, fmt.Sprintf("the SQL dump is damaged: line %d %s", s.Flaw.Line, s.Flaw.Kind), file)
+	} else {
+		e.show(fileIsReadable, "the dump consists of whole statements", file)
+	}
+
+	if s.IsComplete {
+		e.show(runFinished, "the dump ends with COMMIT", file)
+	} else {
+		e.contradict(runFinished, "the SQL dump is incomplete: it does not end with COMMIT, so SQLite would keep nothing of it", file)
+	}
 }
 
 func (e *examination) quoteTable(name sqldump.TableName) string {

@@ -37,7 +37,7 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 				Text: fmt.Sprintf("can be rolled forward to %s with %s from archived binary logs", p.Position(), prose.Count(p.Replay.Transactions, "transaction")),
 			}
 		}
-		if b.Kind == backups.Dump && !hasAccounts {
+		if b.Kind == backups.Dump && !b.IsOfIncus && !hasAccounts {
 			n.Caveats = append(n.Caveats, "the dump lacks the database mysql, so it is not of the whole server")
 		}
 		isNewest := f.Point != nil && f.Point.Backup == b

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlitedump"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -60,6 +61,8 @@ type Entry struct {
 	IsRepository bool
 	// OtherProduct names the database of a dump that is not of MariaDB or MySQL.
 	OtherProduct string
+	// IsOfIncus says that a dump is of a database of Incus or LXD.
+	IsOfIncus bool
 	// IsScript says that an .sql file is part of an application's code.
 	IsScript bool
 }
@@ -108,10 +111,12 @@ func (e *Entry) IsAlone() bool { return e.In != nil && e.In.recognized == 1 }
 
 // System returns the family of the entry, "" if it is not known.
 func (e *Entry) System() string {
-	switch e.Kind {
-	case DataDirectory:
+	switch {
+	case e.Kind == DataDirectory:
 		return e.Directories[0].System
-	case ToolBackup, Dump, BinaryLog:
+	case e.IsOfIncus:
+		return "cowsql"
+	case e.Kind == ToolBackup, e.Kind == Dump, e.Kind == BinaryLog:
 		return "galera"
 	}
 	return ""
@@ -189,7 +194,12 @@ func (e *Entry) classify() {
 			e.Kind = Dump
 		}
 	case source.OtherDumpContent:
-		e.OtherProduct = sqldump.OtherProduct(readHead(e.In.FS(), e.Member))
+		head := readHead(e.In.FS(), e.Member)
+		if e.IsOfIncus = sqlitedump.Recognize(head); e.IsOfIncus {
+			e.Kind = Dump
+			return
+		}
+		e.OtherProduct = sqldump.OtherProduct(head)
 		e.Kind = Other
 		e.Defect = limit(fmt.Errorf("it is a dump of %s, which lastwrite cannot check", cmp.Or(e.OtherProduct, "another product")))
 	case source.LogContent:

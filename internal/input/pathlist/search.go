@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -160,23 +161,27 @@ func (s *search) addOtherDirectory(dir string, listing analyze.Listing, err erro
 		e.Defect = defectOf(&source.InputError{Path: e.Path, Problem: source.Unreadable, Err: err}, e.Path)
 	} else {
 		foreign := source.ForeignDirectory(s.FS(), dir)
-		e.Defect = foreignDefect(foreign, listing)
+		e.Defect = s.foreignDefect(dir, foreign, listing)
 		e.IsForeign = e.Defect != nil
 		e.IsRepository = foreign.IsRepository
 	}
 	return e
 }
 
+// dbctlName is the default name of an export, and of the only directory in it (canonical/microk8s scripts/wrappers/dbctl.py).
+var dbctlName = regexp.MustCompile(`^backup-\d{4}(-\d\d){5}$`)
+
 // foreignDefect returns nil unless a directory is a backup in a format that is not read.
-func foreignDefect(foreign source.Foreign, listing analyze.Listing) *Defect {
-	if listing.File("@.json") && listing.File("@.sql") { // mysql/mysql-shell modules/util/dump/dumper.cc
-		if !listing.File("@.done.json") {
-			const text = "the dump of MySQL Shell did not finish: @.done.json, which it writes last, is missing"
-			return &Defect{Err: errors.New(text), Text: text}
-		}
-		return limit(errors.New("it is a dump of MySQL Shell, which lastwrite cannot check; test it with util.loadDump, and leave it out with --exclude"))
+func (s *search) foreignDefect(dir string, foreign source.Foreign, listing analyze.Listing) *Defect {
+	fault := foreign.Fault
+	if len(listing) == 0 && dbctlName.MatchString(dir) && path.Base(s.Path()) == dir+".tar.gz" {
+		fault = "it holds no backup: the archive has only an empty directory, as microk8s dbctl writes it when it finds no keys"
 	}
-	if foreign.What != "" {
+
+	switch {
+	case fault != "":
+		return &Defect{Err: errors.New(fault), Text: fault}
+	case foreign.What != "":
 		return limit(errors.New("it is " + foreign.What + "; " + foreign.Advice))
 	}
 	return nil

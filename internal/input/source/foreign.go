@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlitedump"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -17,6 +18,7 @@ import (
 type Foreign struct {
 	What   string // completes "it is"
 	Advice string // the next command
+	Fault  string // a clause, if the names of its files show that it cannot be restored
 
 	IsRepository bool // of a program that stores any files
 }
@@ -71,6 +73,9 @@ func unmarkedForm(name string, head []byte) Foreign {
 
 // sqlDump recognizes the output of mariadb-dump or mysqldump by its first block. The result is zero for any other file.
 func sqlDump(head []byte) Foreign {
+	if sqlitedump.Recognize(head) {
+		return Foreign{What: "an SQL dump of Incus or LXD, not a data directory", Advice: "lastwrite verify checks it, and sqlite3 loads it into a new file"}
+	}
 	if product := sqldump.OtherProduct(head); product != "" {
 		return Foreign{What: "a dump of " + product + ", which lastwrite cannot check", Advice: "test it with the programs of that product"}
 	}
@@ -137,6 +142,11 @@ func ForeignDirectory(fsys fs.FS, dir string) Foreign {
 	case found["versions.json"] && found["config/"] && hasCompressedManticoreConfig(fsys, dir):
 		return Foreign{What: "a backup of manticore-backup --compress, which lastwrite does not read",
 			Advice: "decompress a copy, and verify that: find COPY -name '*.zst' -exec unzstd -q --rm {} +"}
+	case found["@.json"] && found["@.sql"]: // mysql/mysql-shell modules/util/dump/dumper.cc
+		return Foreign{
+			What: "a dump of MySQL Shell, which lastwrite cannot check", Advice: "test it with util.loadDump, and leave it out with --exclude",
+			Fault: prose.If(!found["@.done.json"], "the dump of MySQL Shell did not finish: @.done.json, which it writes last, is missing"),
+		}
 	case found["0.key"] && found["0.data"]: // canonical/k8s-dqlite pkg/migrator/migrator.go
 		return Foreign{
 			What:   "an export of microk8s dbctl, with keys and values instead of a raft log",

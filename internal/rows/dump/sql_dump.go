@@ -80,6 +80,7 @@ func (f *sqlFile) doubts(err error) (doubts []string) {
 	add(f.UndefinedLine > 0, "line %d has rows of a table that the dump does not create; they are left out", f.UndefinedLine)
 	add(f.LoadsFiles, "its LOAD DATA statements are left out, with the rows in their files")
 	add(f.IsUTF16, "it was saved as UTF-16, which may have changed binary values and all characters outside of ASCII")
+	add(f.Alteration.Kind != "", "binary values are destroyed: from line %d on, those of a column %s", f.Alteration.Line, f.Alteration.Kind)
 	add(f.LossyCharset != "", "it was made with the character set %s, so question marks may stand for other characters", f.LossyCharset)
 	return doubts
 }

@@ -65,10 +65,7 @@ func (c column) isBinary() bool {
 // findBinaryColumns looks at the first INSERT of a table, which begins here. The later ones of mysqldump have the same columns.
 func (p *parser) findBinaryColumns(t *table) {
 	const lookahead = 32 << 10
-
-	// In the Asian character sets, a backslash can be the second byte of a character, so the lengths would be wrong.
-	isCountable := strings.HasPrefix(p.charset, "utf8") || p.charset == "latin1" || p.charset == "binary"
-	if p.Program != Mysqldump || !isCountable || IsSystemDatabase(t.name.Database) || !slices.ContainsFunc(t.columns, column.isBinary) {
+	if p.Program != Mysqldump || IsSystemDatabase(t.name.Database) || !slices.ContainsFunc(t.columns, column.isBinary) {
 		return
 	}
 

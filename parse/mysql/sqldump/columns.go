@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -27,12 +28,13 @@ var (
 
 // noteColumn takes a line of a definition, as SHOW CREATE TABLE prints it.
 func (t *table) noteColumn(line []byte) {
-	if !hasPrefix(line, "  `") || len(t.columns) == maxColumns {
+	if !hasPrefix(line, "  ") || len(t.columns) == maxColumns {
 		return
 	}
 	name, rest := cutName(line[len("  "):])
 	m := columnType.FindSubmatch(rest)
-	if m == nil {
+	isKey := slices.Contains(keyWords, name) && hasPrefix(line, "  "+name) // a name has no quotes with --skip-quote-names
+	if m == nil || name == "" || isKey {
 		return
 	}
 

@@ -31,7 +31,8 @@ func InLog(ctx context.Context, in *pathlist.Input, clusters []analyze.Cluster) 
 	}
 
 	// The rows of a dump can quote any message, as MariaDB's help tables do.
-	if slices.ContainsFunc(in.Entries, func(e *pathlist.Entry) bool { return e.Kind == pathlist.Dump }) {
+	isDump := func(e *pathlist.Entry) bool { return e.Kind == pathlist.Dump || e.OtherProduct != "" }
+	if slices.ContainsFunc(in.Entries, isDump) {
 		return ""
 	}
 
