@@ -137,6 +137,7 @@ func TestVerdictOnADump(t *testing.T) {
 		"UTF-16":              {func(b *backups.Backup) { b.Summary.IsUTF16 = true }, bad},
 		"an error line":       {func(b *backups.Backup) { b.Summary.Flaw.Kind = "is an error message" }, bad},
 		"no closing line":     {func(b *backups.Backup) { b.Summary.IsComplete = false }, bad},
+		"altered values":      {func(b *backups.Backup) { b.Summary.Alteration.Kind = sqldump.LongValues }, bad},
 		"undefined table":     {func(b *backups.Backup) { b.Summary.UndefinedLine = 1 }, bad},
 		"unknown program":     {func(b *backups.Backup) { b.Summary.Program = ""; b.Summary.IsComplete = false }, unchecked},
 		"another dialect":     {func(b *backups.Backup) { b.Summary.Program = ""; b.Summary.Flaw.Kind = sqldump.StrayText }, unchecked},
@@ -147,7 +148,7 @@ func TestVerdictOnADump(t *testing.T) {
 		b.Summary.Program = sqldump.Mysqldump
 		b.Summary.Application.Tables = 1
 		tt.change(b)
-		e := &examination{Backup: b}
+		e := &examination{Backup: b, names: &analyze.Names{}}
 		e.examineDump()
 		assert.Equal(t, tt.want, e.conclude(fileIsReadable, runFinished).Verdict, name)
 	}
