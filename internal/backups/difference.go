@@ -3,11 +3,11 @@ package backups
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// largeShare is the share of its rows whose loss spoils a backup.
+	// largeShare is the share of its rows whose loss changes a backup.
 	largeShare = 0.25
 	// Below these amounts, shares mean little.
 	minLostRows  = 100
@@ -25,63 +25,65 @@ const (
 	maxListed = 5
 )
 
-// transientTable matches the names of tables that applications empty as a matter of routine.
-var transientTable = regexp.MustCompile(`(?i)(^|_)(sessions?|queues?|jobs?|tmp|temp)$|(^|_)cache(_|$)`)
-
-// A load of undo or dump --replace leaves these, and the operator is told to drop them.
-var (
-	ownDatabase = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
-	savedTable  = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
-)
-
-func isLeftByLoad(t sqldump.TableName) bool {
-	return ownDatabase.MatchString(t.Database) || savedTable.MatchString(t.Table)
+// A comparison is two backups of a series, and what may explain their differences.
+type comparison struct {
+	later, earlier *Backup
+	past           []*Backup // the earlier one and the runs before it, the newest first
+	facts          accepted.Facts
+	logged         logs.Definitions
 }
 
-// A difference is what a backup lacks of an earlier one of its series. Its tables have the names of the catalogs.
+// A difference is what a backup lacks of an earlier one, without an explanation. Its tables have the names of the catalogs.
 type difference struct {
-	later, earlier *Backup
-	logged         logs.Definitions
-
+	comparison
 	databases []string
 	missing   []sqldump.TableName // from the other databases
 	omitted   []sqldump.TableName // the job has left out their rows, or some
 	dropped   []sqldump.TableName // as InnoDB's dictionary shows
-	reduced   []sqldump.TableName // they have fewer rows
-	addedRows int64               // in new tables, which may be renamed or split ones
-	netLoss   int64               // of rows in the tables that both have
+	reduced   []sqldump.TableName // they have fewer rows, the largest loss first
+	objects   []sqldump.Object
+	addedRows int64 // in new tables, which may be split ones
+	netLoss   int64 // of rows in the tables that both have
+
+	hasExplainedRows bool
 }
 
-// differenceOf needs the catalogs of both backups. It leaves out what the logged statements explain.
-func differenceOf(later, earlier *Backup, logged logs.Definitions) *difference {
-	now, before := later.catalog, earlier.catalog
-	d := &difference{later: later, earlier: earlier, logged: logged}
+// difference needs the catalogs of both backups.
+func (c comparison) difference() *difference {
+	now, before := c.later.catalog, c.earlier.catalog
+	d := &difference{comparison: c}
+	isCompared := func(database string) bool {
+		_, isThere := slices.BinarySearch(now.databases, database)
+		return isThere || len(now.databases)+len(before.databases) == 0
+	}
 
-	statesDatabases := len(now.databases) > 0 || later.head.IsOfAll || later.HasDataFiles()
+	statesDatabases := len(now.databases) > 0 || c.later.head.IsOfAll || c.later.HasDataFiles()
 	d.databases = lists.Where(before.databases, func(name string) bool {
-		matters := name == "mysql" || isApplicationDatabase(name) && !ownDatabase.MatchString(name)
-		inSQL := d.nameInSQL(sqldump.TableName{Database: name})
-		return statesDatabases && matters && !slices.Contains(now.databases, name) && !logged.Removes(inSQL.Database, "")
+		matters := name == "mysql" || isApplicationDatabase(name)
+		return statesDatabases && matters && !slices.Contains(now.databases, name) && !d.explainsAbsentDatabase(name)
 	})
 
 	for _, table := range sortedTables(before.rows) {
-		_, isInDatabase := slices.BinarySearch(now.databases, table.Database)
-		if !isLeftByLoad(table) && (isInDatabase || len(now.databases)+len(before.databases) == 0) {
+		if !isLeftByLoad(table) && isCompared(table.Database) {
 			d.compareTable(table)
 		}
 	}
+	slices.SortStableFunc(d.reduced, func(a, b sqldump.TableName) int { return cmp.Compare(d.lostIn(b), d.lostIn(a)) })
 
 	for table, rows := range now.rows {
-		if _, isOld := before.rows[table]; !isOld && countsRows(table) {
+		if _, isOld := before.rows[table]; !isOld && !isLeftByLoad(table) {
 			d.addedRows += rows
 		}
+	}
+
+	if c.later.Summary != nil && c.earlier.Summary != nil {
+		d.compareObjects(isCompared)
 	}
 	return d
 }
 
 func (d *difference) compareTable(table sqldump.TableName) {
 	_, isThere := d.later.catalog.rows[table]
-	inSQL := d.nameInSQL(table)
 	before := d.earlier.catalog
 
 	// A good copy of all files has a file for each table in its dictionary. A view has no rows.
@@ -89,23 +91,36 @@ func (d *difference) compareTable(table sqldump.TableName) {
 	isView := before.hasData != nil && !before.hasData[table]
 
 	switch {
-	case !isThere && d.logged.Removes(inSQL.Database, inSQL.Table):
+	case !isThere && d.explainsAbsentTable(table):
 	case !isThere && hasAllFiles && (before.inDictionary[table] || isView):
 		d.dropped = append(d.dropped, table)
 	case !isThere:
 		d.missing = append(d.missing, table)
 	case d.later.Summary == nil || d.earlier.Summary == nil: // rows are counted only in dumps
-	case d.later.Omission(table) != 0 && d.earlier.Omission(table) == 0 && d.lostIn(table) > 0:
-		d.omitted = append(d.omitted, table)
-	case d.logged.Resets(inSQL.Database, inSQL.Table):
+	case d.lostIn(table) <= 0:
+		d.netLoss += d.lostIn(table)
+	case d.later.Omission(table) != 0 && d.earlier.Omission(table) == 0:
+		if d.hasExplainedRows = true; !d.facts.Has(d.omission(table)) {
+			d.omitted = append(d.omitted, table)
+		}
+	case d.explainsFewerRows(table):
+		d.hasExplainedRows = true
 	default:
-		if d.lostIn(table) > 0 {
-			d.reduced = append(d.reduced, table)
-		}
-		if countsRows(table) {
-			d.netLoss += d.lostIn(table)
-		}
+		d.reduced = append(d.reduced, table)
+		d.netLoss += d.lostIn(table)
 	}
+}
+
+func (d *difference) compareObjects(isCompared func(database string) bool) {
+	isThere := map[sqldump.Object]bool{}
+	for _, o := range d.later.Summary.Objects {
+		isThere[sqldump.Object{Kind: o.Kind, TableName: o.TableName}] = true // a trigger keeps its name when its table is renamed
+	}
+
+	d.objects = lists.Where(d.earlier.Summary.Objects, func(o sqldump.Object) bool {
+		isAbsent := !isThere[sqldump.Object{Kind: o.Kind, TableName: o.TableName}]
+		return isAbsent && isCompared(o.Database) && !d.explainsAbsentObject(o)
+	})
 }
 
 func (d *difference) nameInSQL(table sqldump.TableName) sqldump.TableName {
@@ -115,14 +130,10 @@ func (d *difference) nameInSQL(table sqldump.TableName) sqldump.TableName {
 	return sqldump.TableName{Database: frm.NameOfFile(table.Database), Table: frm.NameOfFile(table.Table)}
 }
 
-func countsRows(table sqldump.TableName) bool {
-	return !transientTable.MatchString(table.Table) && !isLeftByLoad(table)
-}
-
-// countedRows returns the rows of a backup that are not transient.
+// countedRows returns the rows of the application in a backup.
 func (b *Backup) countedRows() (sum int64) {
 	for table, rows := range b.catalog.rows {
-		if countsRows(table) {
+		if !isLeftByLoad(table) {
 			sum += rows
 		}
 	}
@@ -133,89 +144,117 @@ func (d *difference) lostIn(table sqldump.TableName) int64 {
 	return d.earlier.catalog.rows[table] - d.later.catalog.rows[table]
 }
 
-// halved returns the tables that have less than half their rows, the largest loss first.
+// halved returns the tables that have less than half their rows.
 func (d *difference) halved() []sqldump.TableName {
-	tables := lists.Where(d.reduced, func(table sqldump.TableName) bool { return d.lostIn(table) > d.later.catalog.rows[table] })
-	slices.SortStableFunc(tables, func(a, b sqldump.TableName) int { return cmp.Compare(d.lostIn(b), d.lostIn(a)) })
-	return tables
+	return lists.Where(d.reduced, func(table sqldump.TableName) bool { return d.lostIn(table) > d.later.catalog.rows[table] })
 }
 
-// isLarge takes a number of lost rows. The earlier run may be the broken one, against which any cleanup would be large.
-func (d *difference) isLarge(lost int64) bool {
-	lost -= d.addedRows
-	return lost >= minLostRows && float64(lost) > largeShare*float64(max(d.earlier.countedRows(), d.later.countedRows()))
-}
+// gutted returns the tables whose rows are missed, the largest loss first. Without them, the rest is no large loss.
+func (d *difference) gutted() (tables []sqldump.TableName) {
+	// The earlier run may be the broken one, against which any cleanup would be large.
+	allRows := max(d.earlier.countedRows(), d.later.countedRows())
+	isLarge := func(lost int64) bool {
+		return lost-d.addedRows >= minLostRows && float64(lost-d.addedRows) > largeShare*float64(allRows)
+	}
 
-// gutted returns the halved tables whose loss spoils the backup.
-func (d *difference) gutted() []sqldump.TableName {
-	halved := d.halved()
-	counted := lists.Where(halved, countsRows)
-	var lost int64
-	for _, table := range counted {
-		lost += d.lostIn(table)
+	var lostInHalved int64
+	for _, table := range d.halved() {
+		lostInHalved += d.lostIn(table)
 	}
 
 	// A few rows can hold most of the bytes.
-	lostBytes := d.earlier.StoredSize - d.later.StoredSize
-	lostHalfItsSize := lostBytes > max(d.later.StoredSize, minLostBytes) && formOf(d.later) == formOf(d.earlier)
-	if d.isLarge(lost) || lostHalfItsSize && lost > d.addedRows && len(counted) == len(halved) {
-		return counted
-	}
+	lostHalfItsSize := d.earlier.StoredSize-d.later.StoredSize > max(d.later.StoredSize, minLostBytes) && formOf(d.later) == formOf(d.earlier)
+	isShrunk := lostHalfItsSize && lostInHalved > d.addedRows && !d.hasExplainedRows
+	areHalvedMissed := isLarge(lostInHalved) || isShrunk || d.later.lacksRows()
 
-	// mydumper deletes the file that it could not write, and --tab marks no end, so their runs look the same after a full disk.
-	mayLoseFiles := d.later.Layout == MydumperFiles || d.later.Layout == TabFiles
-	return lists.Where(counted, func(table sqldump.TableName) bool {
-		isEmptied := d.later.catalog.rows[table] == 0 && !d.logged.DeletesFrom(table.Database, table.Table)
-		return (mayLoseFiles || isEmptied) && d.lostIn(table) >= minLostRows
-	})
+	rest := d.netLoss
+	for _, table := range d.reduced {
+		lost, left := d.lostIn(table), d.later.catalog.rows[table]
+		isEmptied := lost >= minLostRows && (left == 0 || d.later.mayLoseFiles())
+		if lost > left && (areHalvedMissed || isEmptied) || isLarge(rest) {
+			tables, rest = append(tables, table), rest-lost
+		}
+	}
+	return tables
 }
 
-// lack returns nil if the later backup has all that it should. It adds the names that it quotes.
-func (d *difference) lack(names *analyze.Names) *Lack {
+// lacks returns nothing if the later backup has all that it should. It adds the names that it quotes.
+func (d *difference) lacks(names *analyze.Names) []*Lack {
+	return lists.Where([]*Lack{d.lackOfData(names), d.lackOfObjects(names)}, func(l *Lack) bool { return l.Text != "" })
+}
+
+func (d *difference) lackOfData(names *analyze.Names) *Lack {
 	lack := &Lack{Earlier: d.earlier}
 	var texts []string
-	add := func(text string, tables []sqldump.TableName) {
+	add := func(text string, tables []sqldump.TableName, factOf func(sqldump.TableName) accepted.Fact) {
 		texts = append(texts, text)
 		lack.tables = append(lack.tables, lists.Map(tables, d.nameInSQL)...)
+		lack.facts = append(lack.facts, lists.Map(tables, factOf)...)
 	}
 
 	if len(d.databases) > 0 {
 		for _, name := range d.databases {
-			names.Add(analyze.DatabaseName, name)
+			names.Add(analyze.DatabaseName, name, d.nameInSQL(sqldump.TableName{Database: name}).Database)
+			lack.facts = append(lack.facts, d.drop("database", sqldump.TableName{Database: name}))
 		}
 		inThem := lists.Where(sortedTables(d.earlier.catalog.rows), func(t sqldump.TableName) bool { return slices.Contains(d.databases, t.Database) })
-		add(d.describeAbsent(prose.Verb(len(d.databases), "database", "databases"), d.databases), inThem)
-		lack.databases, lack.advice = d.databases, "; check the job's privileges"
+		texts = append(texts, d.describeAbsent(prose.Verb(len(d.databases), "database", "databases"), d.databases))
+		lack.databases, lack.tables, lack.advice = d.databases, lists.Map(inThem, d.nameInSQL), "; check the job's privileges"
 	}
 	if len(d.missing) > 0 {
-		add(d.describeAbsent(prose.Verb(len(d.missing), "table", "tables"), quoteTables(d.missing, names)), d.missing)
+		text := d.describeAbsent(prose.Verb(len(d.missing), "table", "tables"), quoteTables(lists.Map(d.missing, d.nameInSQL), names))
+		add(text, d.missing, func(table sqldump.TableName) accepted.Fact { return d.drop("table", table) })
 	}
 	if len(d.omitted) > 0 {
-		add(d.describeAbsent("rows of", quoteTables(d.omitted, names)), d.omitted)
+		add(d.describeAbsent("rows of", quoteTables(d.omitted, names)), d.omitted, d.omission)
 	}
-
 	if gutted := d.gutted(); len(gutted) > 0 {
-		add(d.describeHalved(gutted, names), gutted)
-	} else if d.isLarge(d.netLoss) {
-		add(fmt.Sprintf("%s has %s fewer than the %s of %s", d.later.Name, prose.Count(d.netLoss-d.addedRows, "row"),
-			prose.Number(d.earlier.countedRows()), d.earlier.Name), lists.Where(d.reduced, countsRows))
+		add(d.describeReduced(gutted, names), gutted, d.purge)
 	}
 
-	if len(texts) == 0 {
-		return nil
-	}
 	lack.Text = strings.Join(texts, "; ")
 	return lack
 }
 
-// notes describes the changes that spoil no backup.
+// objectAdvice names what mariadb-dump and mysqldump need for each kind. Without that, they skip it and end with status 0.
+var objectAdvice = map[sqldump.ObjectKind]string{
+	sqldump.Trigger: "the privilege TRIGGER", sqldump.Routine: "--routines", sqldump.Event: "--events",
+}
+
+func (d *difference) lackOfObjects(names *analyze.Names) *Lack {
+	lack := &Lack{Earlier: d.earlier, objects: d.objects}
+	var texts, needs []string
+	for _, kind := range []sqldump.ObjectKind{sqldump.View, sqldump.Trigger, sqldump.Routine, sqldump.Event} {
+		var quoted []string
+		for _, o := range lists.Where(d.objects, func(o sqldump.Object) bool { return o.Kind == kind }) {
+			quoted = append(quoted, quoteTable(o.TableName, names))
+			lack.facts = append(lack.facts, d.drop(string(kind), o.TableName))
+		}
+		if len(quoted) == 0 {
+			continue
+		}
+
+		texts = append(texts, prose.Verb(len(quoted), string(kind), string(kind)+"s")+" "+prose.JoinFirst(quoted, maxListed))
+		if need := objectAdvice[kind]; need != "" {
+			needs = append(needs, need)
+		}
+	}
+
+	if len(texts) > 0 {
+		lack.Text = fmt.Sprintf("%s lacks the %s, which %s has", d.later.Name, strings.Join(texts, ", and the "), d.earlier.Name)
+		lack.advice = prose.If(len(needs) > 0, "; check that the job has %s", prose.Join(needs))
+	}
+	return lack
+}
+
+// notes describes the changes that raise no alarm.
 func (d *difference) notes(names *analyze.Names) (texts []string) {
 	if len(d.dropped) > 0 {
 		text := d.describeAbsent(prose.Verb(len(d.dropped), "table", "tables"), quoteTables(d.dropped, names))
 		texts = append(texts, text+"; a copy of the files has every table, so it was dropped or renamed on the server")
 	}
 	if cleaned := lists.Where(d.halved(), func(table sqldump.TableName) bool { return d.lostIn(table) >= minLostRows }); len(cleaned) > 0 {
-		texts = append(texts, d.describeHalved(cleaned, names)+"; that is taken for a cleanup")
+		texts = append(texts, d.describeReduced(cleaned, names)+"; that is taken for a cleanup")
 	}
 	return texts
 }
@@ -224,11 +263,15 @@ func (d *difference) describeAbsent(noun string, quoted []string) string {
 	return fmt.Sprintf("%s lacks the %s %s, which %s has", d.later.Name, noun, prose.JoinFirst(quoted, maxListed), d.earlier.Name)
 }
 
-func (d *difference) describeHalved(tables []sqldump.TableName, names *analyze.Names) string {
+func (d *difference) describeReduced(tables []sqldump.TableName, names *analyze.Names) string {
+	amount := "less than half the rows of"
 	texts := lists.Map(tables, func(t sqldump.TableName) string {
+		if d.lostIn(t) <= d.later.catalog.rows[t] {
+			amount = "fewer rows than"
+		}
 		return fmt.Sprintf("%s (%s instead of %s)", quoteTable(t, names), prose.Number(d.later.catalog.rows[t]), prose.Number(d.earlier.catalog.rows[t]))
 	})
-	return fmt.Sprintf("%s has less than half the rows of %s in %s", d.later.Name, d.earlier.Name, prose.JoinFirst(texts, maxListed))
+	return fmt.Sprintf("%s has %s %s in %s", d.later.Name, amount, d.earlier.Name, prose.JoinFirst(texts, maxListed))
 }
 
 func quoteTables(tables []sqldump.TableName, names *analyze.Names) []string {
@@ -238,5 +281,10 @@ func quoteTables(tables []sqldump.TableName, names *analyze.Names) []string {
 func quoteTable(table sqldump.TableName, names *analyze.Names) string {
 	names.Add(analyze.DatabaseName, table.Database)
 	names.Add(analyze.TableName, table.Table)
-	return prose.If(table.Database != "", "%s.", table.Database) + table.Table
+	return dotted(table)
+}
+
+// dotted writes a table or a database.
+func dotted(name sqldump.TableName) string {
+	return name.Database + prose.If(name.Database != "" && name.Table != "", ".") + name.Table
 }

@@ -74,8 +74,6 @@ func (b *Backup) whyUseless(earlier *Backup, withData []*Backup) string {
 		return "the SQL dump has the definitions of the tables but no rows, as with --no-data"
 	case isBlank && (earlier != nil || len(s.DatabaseNames) == 0 || len(withData) == 0):
 		return "the SQL dump has no table; check the privileges of the account that makes it"
-	case earlier != nil:
-		return "the SQL dump has no rows of the application, although " + earlier.Name + " has"
 	}
 	return ""
 }

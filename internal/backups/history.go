@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/report"
@@ -17,6 +18,8 @@ type Period struct {
 	Backups      int
 	IsContinuous bool      // logs lead to each transaction in it; otherwise only the backups themselves can be restored
 	Gap          *logs.Gap // ends it; nil if none does
+
+	unmet []logs.Need
 }
 
 // A HistoryGap is a damaged or missing log anywhere among the archived ones.
@@ -37,6 +40,7 @@ func (f *Folder) ReadHistory(ctx context.Context) {
 	for _, r := range logs.Runs(ctx, f.Logs) {
 		f.findGapsIn(ctx, r)
 	}
+	f.findOmissions()
 }
 
 // periodsOf replays the logs from the oldest backup on, and again from the first backup after each gap.
@@ -66,12 +70,13 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 		})
 
 		if n := len(periods); n > 0 && !isContinuous && !periods[n-1].IsContinuous {
+			periods[n-1].unmet = append(periods[n-1].unmet, reached.Replay.Unmet...)
 			periods[n-1].Backups++
 			periods[n-1].To = b.Time.Estimate()
 			continue
 		}
 
-		period := Period{From: b.Time.Estimate(), To: reached.Time().Estimate(), Backups: 1, IsContinuous: isContinuous}
+		period := Period{From: b.Time.Estimate(), To: reached.Time().Estimate(), Backups: 1, IsContinuous: isContinuous, unmet: reached.Replay.Unmet}
 		if isContinuous {
 			period.Gap = reached.Gap
 		}
@@ -144,20 +149,20 @@ func (f *Folder) isRetention(g *logs.Gap, before, after *logs.Log) bool {
 }
 
 func (f *Folder) addGap(r logs.Run, g *logs.Gap, isFault bool) {
-	endsPoint := func(s *Series) bool { return s.Point != nil && s.Point.Gap != nil && s.Point.Gap.Log == g.Log }
+	endsPoint := func(s *Series) bool {
+		return s.Point != nil && s.Point.Gap != nil && s.Point.Gap.Log == g.Log && !s.Point.Gap.IsOmission
+	}
 	if len(f.Series) == 0 || slices.ContainsFunc(f.Series, endsPoint) { // that is an error already
 		return
 	}
 
-	// A lost log never comes back, so the baseline accepts it.
-	over := cmp.Or(g.Resumes, g.Begins, f.NewestFirst()[0].Time.Estimate())
-	isWarning := isFault && (f.Baseline.IsZero() || over.After(f.Baseline))
-	f.LogGaps = append(f.LogGaps, HistoryGap{g, isWarning})
-	if !isWarning {
-		return
-	}
-
+	// A lost log never comes back, so the owner can accept it.
 	owner := cmp.Or(lists.First(f.Series, func(s *Series) bool { return slices.Contains(s.logs, r[0]) }), f.Series[0])
-	text := g.Text + ", so no restore or undo can pass it; if there is no other copy, add " + baselineFlag(over.Add(time.Minute))
-	owner.Changes.warn(report.Gap, text)
+	fact := accepted.Fact{Verb: accepted.MissingLog, Name: g.Log, Time: cmp.Or(g.Resumes, g.Begins)}
+	over := cmp.Or(g.Resumes, g.Begins, f.NewestFirst()[0].Time.Estimate())
+	isWarning := isFault && (f.Baseline.IsZero() || over.After(f.Baseline)) && !f.Accepted(owner.Backups[0]).Has(fact)
+	f.LogGaps = append(f.LogGaps, HistoryGap{g, isWarning})
+	if isWarning {
+		owner.Changes.warn(report.Gap, g.Text+", so no restore or undo can pass it; look for another copy", fact)
+	}
 }

@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
-// A Lack is data that an intact backup should have, and does not. It is the part of the verdict that needs the other runs of the job.
+// A Lack is data that a good backup should have, and does not, as the other runs of its job show. It fails the check of the job.
 type Lack struct {
 	Text    prose.Text // a clause that starts with the name of the backup
 	Earlier *Backup    // has the data; nil if none is known to
@@ -20,6 +21,8 @@ type Lack struct {
 	advice    string
 	databases []string
 	tables    []sqldump.TableName // under their names in SQL; none if any may be concerned
+	objects []sqldump.Object
+	facts []accepted.Fact // together accept it
 }
 
 // Lack returns nil unless the backup lacks data. No command uses or recommends such a backup, except on the user's choice.
@@ -32,8 +35,9 @@ func (b *Backup) lackAmong(matches func(database, table string) bool) *Lack {
 	}
 
 	isNeeded := func(t sqldump.TableName) bool { return matches(t.Database, t.Table) }
+	isDatabaseNeeded := func(o sqldump.Object) bool { return matches(o.Database, "") } // single tables come without objects
 	return lists.First(b.Series.lacks[b], func(l *Lack) bool {
-		return matches == nil || len(l.tables)+len(l.databases) == 0 || slices.ContainsFunc(l.tables, isNeeded)
+		return matches == nil || len(l.subjects()) == 0 || slices.ContainsFunc(l.tables, isNeeded) || slices.ContainsFunc(l.objects, isDatabaseNeeded)
 	})
 }
 
@@ -59,69 +63,77 @@ func (f *Folder) findLacks(ctx context.Context) {
 		s.lacks = map[*Backup][]*Lack{}
 		runs := f.runsToCompare(ctx, s)
 
-		var witnesses []*Backup
-		for _, b := range slices.Backward(runs) {
+		var witnesses []int
+		for i, b := range slices.Backward(runs) {
 			if b.IsGood() {
-				witnesses = f.compareWithWitnesses(ctx, b, witnesses, b == runs[0])
+				witnesses = f.compareWithWitnesses(ctx, runs, i, witnesses)
 			}
-			witnesses = slices.Insert(witnesses, 0, b)
+			witnesses = slices.Insert(witnesses, 0, i)
 		}
 		f.findLostCharacters(s, runs)
 	}
 }
 
-// compareWithWitnesses records what a backup lacks of some earlier runs, the newest first. It returns those that the next run has
-// to be compared with too: a broken run must not become the standard.
-func (f *Folder) compareWithWitnesses(ctx context.Context, b *Backup, witnesses []*Backup, isNewest bool) (kept []*Backup) {
+// maxPast is the number of runs that make the history of a table.
+const maxPast = 64
+
+// compareWithWitnesses records what a run lacks of some earlier ones. It returns those that the next run has to be compared with too:
+// a broken run must not become the standard. All are indexes of runs, the newest first.
+func (f *Folder) compareWithWitnesses(ctx context.Context, runs []*Backup, at int, witnesses []int) (kept []int) {
+	b, isNewest := runs[at], at == 0
 	s := b.Series
-	var largest *Backup // shows a decline in small steps
+	largest := -1 // shows a decline in small steps
 	mostRows := b.countedRows()
 
-	for i, earlier := range witnesses {
+	for _, i := range witnesses {
+		earlier := runs[i]
 		if !areComparable(b, earlier) || s.isOfLargerJob(earlier, b) {
-			kept = append(kept, earlier)
+			kept = append(kept, i)
 			continue
 		}
 
-		d := differenceOf(b, earlier, nil)
-		if d.lack(&analyze.Names{}) != nil || isNewest && len(d.dropped) > 0 { // only then are the logs worth reading
-			d = differenceOf(b, earlier, f.definitionsBetween(ctx, earlier, b))
+		c := comparison{later: b, earlier: earlier, past: runs[i:min(len(runs), i+maxPast)], facts: f.Accepted(b)}
+		d := c.difference()
+		if len(d.lacks(&analyze.Names{})) > 0 || isNewest && len(d.dropped) > 0 { // only then are the logs worth reading
+			c.logged = f.definitionsBetween(ctx, earlier, b)
+			d = c.difference()
 		}
 
-		lack := d.lack(&s.Changes.Names)
+		lacks := d.lacks(&s.Changes.Names)
+		added := lists.Where(lacks, func(l *Lack) bool { return l.addsTo(s.lacks[b]) })
 		switch rows := earlier.countedRows(); {
-		case lack != nil && lack.addsTo(s.lacks[b]):
-			s.lacks[b] = append(s.lacks[b], lack)
-			kept = append(kept, earlier)
-		case lack == nil && rows > mostRows && len(d.reduced) > 0:
-			largest, mostRows = earlier, rows
+		case len(added) > 0:
+			s.lacks[b] = append(s.lacks[b], added...)
+			kept = append(kept, i)
+		case len(lacks) == 0 && rows > mostRows && len(d.reduced) > 0:
+			largest, mostRows = i, rows
 		}
-		if lack == nil && isNewest && i == 0 {
+		if len(lacks) == 0 && isNewest && i == witnesses[0] {
 			s.Changes.Notes = append(s.Changes.Notes, d.notes(&s.Changes.Names)...)
 		}
-		if lack == nil && isNewest {
+		if len(lacks) == 0 && isNewest {
 			s.Changes.Notes = append(s.Changes.Notes, d.zoneNotes(&s.Changes.Names)...)
 		}
 	}
 
-	if largest != nil {
+	if largest >= 0 {
 		kept = append(kept, largest)
 	}
 	return kept
 }
 
-// addsTo reports whether a lack concerns a database or a table that some others do not.
+// addsTo reports whether a lack concerns something that some others do not.
 func (l *Lack) addsTo(others []*Lack) bool {
-	isKnown := map[sqldump.TableName]bool{}
-	for _, name := range analyze.Gather(others, (*Lack).subjects) {
-		isKnown[name] = true
+	isKnown := map[sqldump.Object]bool{}
+	for _, o := range analyze.Gather(others, (*Lack).subjects) {
+		isKnown[o] = true
 	}
-	return slices.ContainsFunc(l.subjects(), func(name sqldump.TableName) bool { return !isKnown[name] })
+	return slices.ContainsFunc(l.subjects(), func(o sqldump.Object) bool { return !isKnown[o] })
 }
 
-func (l *Lack) subjects() []sqldump.TableName {
+func (l *Lack) subjects() []sqldump.Object {
 	databases := lists.Map(l.databases, func(name string) sqldump.TableName { return sqldump.TableName{Database: name} })
-	return append(databases, l.tables...)
+	return append(lists.Map(append(databases, l.tables...), func(name sqldump.TableName) sqldump.Object { return sqldump.Object{TableName: name} }), l.objects...)
 }
 
 // isOfLargerJob reports whether an earlier run has another schedule, whose job still writes runs of that size next to the smaller ones.
@@ -134,22 +146,23 @@ func (s *Series) isOfLargerJob(earlier, later *Backup) bool {
 	latest := lists.First(s.Backups, func(b *Backup) bool { return b.schedule == earlier.schedule })
 	isInterleaved := slices.ContainsFunc(s.Backups, func(b *Backup) bool { return b.schedule == later.schedule && latest.since(b) > 0 })
 	if latest.catalog != nil && earlier.catalog != nil {
-		return isInterleaved && differenceOf(latest, earlier, nil).lack(&analyze.Names{}) == nil
+		return isInterleaved && len(comparison{later: latest, earlier: earlier}.difference().lacks(&analyze.Names{})) == 0
 	}
 	return isInterleaved && float64(latest.StoredSize) >= float64(earlier.StoredSize)*(1-largeShare)
 }
 
-// findLostCharacters rejects the dumps in too small a character set. A baseline accepts them until a run has all characters again.
+// findLostCharacters finds the dumps in too small a character set. A baseline accepts them until a run has all characters again.
 func (f *Folder) findLostCharacters(s *Series, newestFirst []*Backup) {
 	isAccepted := !f.Baseline.IsZero()
+	fact := accepted.Fact{Verb: accepted.Charset, Name: s.Name}
 	for _, b := range slices.Backward(newestFirst) {
 		switch {
 		case b.Summary == nil:
 		case b.Summary.LossyCharset == "":
 			isAccepted = false
-		case !isAccepted:
+		case !isAccepted && !f.Accepted(b).Has(fact):
 			text := b.Name + " may have lost characters: its character set " + b.Summary.LossyCharset + " is smaller than that of its tables, and rows have question marks"
-			s.lacks[b] = append(s.lacks[b], &Lack{Text: text, advice: "; dump with --default-character-set=utf8mb4"})
+			s.lacks[b] = append(s.lacks[b], &Lack{Text: text, advice: "; dump with --default-character-set=utf8mb4", facts: []accepted.Fact{fact}})
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -71,6 +72,16 @@ func (b *Backup) lackedTables(other *Backup) []sqldump.TableName {
 	return sortedTables(lacked)
 }
 
+// missedTables is lackedTables without those that the owner has declared dropped.
+func (r *resolver) missedTables(b, other *Backup) []sqldump.TableName {
+	facts := r.Accepted(b)
+	return lists.Where(b.lackedTables(other), func(table sqldump.TableName) bool {
+		ofTable := accepted.Fact{Verb: accepted.Dropped, Kind: "table", Name: dotted(table), Time: other.Time.Reading}
+		ofDatabase := accepted.Fact{Verb: accepted.Dropped, Kind: "database", Name: table.Database, Time: other.Time.Reading}
+		return b.since(other) < 0 || !facts.Has(ofTable) && !facts.Has(ofDatabase)
+	})
+}
+
 func (r *resolver) neededOf(names []sqldump.TableName) []sqldump.TableName {
 	return lists.Where(names, func(name sqldump.TableName) bool { return r.Tables == nil || r.Tables(name.Database, name.Table) })
 }
@@ -120,7 +131,7 @@ func (r *resolver) lackOf(ctx context.Context, c *candidate, all []*candidate) *
 			continue
 		}
 
-		for _, table := range r.neededOf(c.Backup.lackedTables(other.Backup)) {
+		for _, table := range r.neededOf(r.missedTables(c.Backup, other.Backup)) {
 			if c.Backup.Omission(table) != 0 {
 				return r.lackBeside(c, other, table)
 			}
@@ -201,7 +212,7 @@ func (b *Backup) supersedes(other *Backup) bool {
 
 func (r *resolver) warnOfDroppedTables(ctx context.Context, chosen *candidate, all []*candidate) {
 	for _, other := range lists.Where(all, func(other *candidate) bool { return !chosen.Backup.wasComparedWith(other.Backup) }) {
-		for _, table := range r.neededOf(chosen.Backup.lackedTables(other.Backup)) {
+		for _, table := range r.neededOf(r.missedTables(chosen.Backup, other.Backup)) {
 			if isDefined, _ := r.isDefinedBetween(ctx, chosen, other, table); !isDefined {
 				r.result.Warnings = append(r.result.Warnings, r.lackBeside(chosen, other, table).Text+"; it is taken for dropped")
 				return

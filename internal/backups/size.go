@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // file returns the entry of a backup, or that of its archive if that holds nothing else.
@@ -91,7 +93,8 @@ func (f *Folder) compareSizes(s *Series) {
 		mayBeIncrement := b.Kind == Unread && !b.IsSealed() && b.Entry.Kind != pathlist.Dump && pattern(b.Name) != pattern(newest.Name)
 		hasSize := b.IsSealed() || !b.hasFailed()
 		isAlike := formOf(b) == form && b.Kind != Incremental && !mayBeIncrement
-		if !hasSize || !isAlike || !f.isAfterBaseline(b) {
+		fact := accepted.Fact{Verb: accepted.Shrunk, Name: s.Name, Time: b.Time.Reading}
+		if !hasSize || !isAlike || !f.isAfterBaseline(b) || f.Accepted(newest).Has(fact) {
 			continue
 		}
 		if b.Kind == Unread {
@@ -102,7 +105,7 @@ func (f *Folder) compareSizes(s *Series) {
 		text := fmt.Sprintf("%s (%s) is much smaller than %s (%s)", newest.Name, prose.Size(newest.StoredSize), b.Name, prose.Size(b.StoredSize))
 		if isHalved && isSealed {
 			s.lacks[newest] = []*Lack{{Text: text, Earlier: b}}
-			s.Changes.addLasting(text, newest)
+			s.Changes.raise(report.Changed, text, fact)
 		} else if isHalved {
 			s.Changes.Notes = append(s.Changes.Notes, text)
 		}

@@ -13,6 +13,9 @@ func (b *Backup) start() *logs.Start {
 	if b.Verdict != nil {
 		s.Seqno, s.HasSeqno = b.Verdict.Seqno, b.Verdict.HasSeqno
 	}
+	if held := b.holdings(); held != nil {
+		s.Lacks, s.EndsAtLack = held.lack, b.IsOfWholeServer()
+	}
 	if b.placement.isOwn {
 		s.OwnLog = b.placement.start
 	}

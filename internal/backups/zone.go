@@ -91,9 +91,9 @@ func (d *difference) zoneNotes(names *analyze.Names) []string {
 
 	from, to := d.earlier.Time.Latest().Add(-d.earlier.longestRun()), d.later.Time.Earliest()
 	proven := lists.Where(d.logged, func(x logs.Definition) bool { return !x.LastTime.Before(from) && !x.Time.After(to) })
-	lack := differenceOf(d.later, d.earlier, proven).lack(names)
-	if lack == nil {
-		return nil
-	}
-	return []string{lack.Text + "; a logged statement explains that, but no position or time zone proves that it ran between the two"}
+	strict := d.comparison
+	strict.logged = proven
+	return lists.Map(strict.difference().lacks(names), func(l *Lack) string {
+		return l.Text + "; a logged statement explains that, but no position or time zone proves that it ran between the two"
+	})
 }

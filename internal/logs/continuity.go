@@ -20,12 +20,16 @@ type Gap struct {
 	IsLimit     bool       // of this program, so the log may be intact
 	// IsUnsupported says that the limit is in the content, so another copy of the log does not help.
 	IsUnsupported bool
+	IsOmission bool // the log is intact, but needs what the backup lacks
 	Begins        time.Time
 	Resumes       time.Time      // zero if it is not known
 	Names         []analyze.Name // the databases and tables in Text
 
 	Restart Run // the run that begins there, nil if the gap is inside one
 }
+
+// IsFault reports whether a log is damaged or missing.
+func (g *Gap) IsFault() bool { return !g.IsEncrypted && !g.IsLimit && !g.IsOmission }
 
 // Overlaps reports whether transactions of a period may be missing. A bound that is zero is open.
 func (g *Gap) Overlaps(from, to time.Time) bool {

@@ -19,6 +19,7 @@ type Definition struct {
 	LastTime time.Time
 	name     ddl.Name
 	fate     tableFate
+	isProgram bool // a trigger, a routine or an event, whose names are not those of tables
 }
 
 type tableFate uint8
@@ -36,6 +37,10 @@ type Definitions []Definition
 
 // isAbout takes "" as the table for a database, and as the database for a dump that names none.
 func (d Definition) isAbout(database, table string) bool {
+	return !d.isProgram && d.hasName(database, table)
+}
+
+func (d Definition) hasName(database, table string) bool {
 	name := ddl.NewName(database, table)
 	if database == "" {
 		return d.name.Object == name.Object
@@ -66,6 +71,16 @@ func (all Definitions) Concerns(database, table string) bool {
 func (all Definitions) Removes(database, table string) bool {
 	for _, d := range slices.Backward(all) {
 		if d.isAbout(database, table) && d.fate != losesRows {
+			return d.fate == vanishes
+		}
+	}
+	return false
+}
+
+// RemovesProgram is Removes for a trigger, a routine or an event.
+func (all Definitions) RemovesProgram(database, name string) bool {
+	for _, d := range slices.Backward(all) {
+		if (d.isProgram || d.name.Object == "" && d.fate == vanishes) && d.hasName(database, name) {
 			return d.fate == vanishes
 		}
 	}
@@ -160,11 +175,28 @@ func (f *definitionFinder) add(e *binlog.Event) Definitions {
 			f.note(name, losesRows)
 		}
 	default:
-		for _, effect := range effectsOf(e) {
-			f.addEffect(effect)
+		if s, ok := statementIn(e); ok {
+			f.addStatement(string(s.Text), s.Database)
 		}
 	}
 	return f.found
+}
+
+func (f *definitionFinder) addStatement(text, database string) {
+	effects := ddl.Effects(text, database)
+	isProgram := false
+	if len(effects) == 0 && ddl.IsSchemaChange(text) {
+		if s := ddl.Parse(text, database); s.IsStoredProgram() {
+			effects, isProgram = s.OnTargets, true
+		}
+	}
+
+	for _, effect := range effects {
+		f.addEffect(effect)
+	}
+	for i := range f.found {
+		f.found[i].isProgram = isProgram
+	}
 }
 
 func (f *definitionFinder) note(name ddl.Name, fate tableFate) {

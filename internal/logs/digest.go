@@ -30,11 +30,14 @@ type digest struct {
 
 const maxChanges = 2
 
-const deleteFrom = "DELETE FROM"
+const (
+	insertInto = "INSERT INTO"
+	deleteFrom = "DELETE FROM"
+)
 
 // rowVerbs has the types of rows events (MariaDB/server sql/log_event.h Log_event_type; 39 is MySQL's partial update).
 var rowVerbs = map[binlog.Type]string{
-	23: "INSERT INTO", 30: "INSERT INTO", 166: "INSERT INTO", 169: "INSERT INTO",
+	23: insertInto, 30: insertInto, 166: insertInto, 169: insertInto,
 	24: "UPDATE", 31: "UPDATE", 39: "UPDATE", 167: "UPDATE", 170: "UPDATE",
 	25: deleteFrom, 32: deleteFrom, 168: deleteFrom, 171: deleteFrom,
 }

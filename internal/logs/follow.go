@@ -26,6 +26,10 @@ type Start struct {
 	IsOfGalera bool
 	Seqno      uint64
 	HasSeqno   bool
+
+	// Lacks is nil if the backup has everything. With EndsAtLack, the server would stop at the first unmet need, so the replay ends there.
+	Lacks      func(Need) bool
+	EndsAtLack bool
 }
 
 // A Course is how far the logs lead from a start.
@@ -75,6 +79,7 @@ type follower struct {
 
 	decoder  *rowlog.DecoderCheck // nil unless the server's decoder and client are to replay the transactions
 	obstacle *Gap                 // what it has found since the last transaction
+	needs    *needFinder          // nil without a decoder, or if the backup has everything
 }
 
 // Follow reads a run from a start, up to the target or the first gap. It also ends before the first transaction in which decoder,
@@ -87,6 +92,9 @@ func Follow(ctx context.Context, start *Start, run Run, target *Target, decoder 
 		f.seen.Seqno = start.Seqno
 	}
 	f.accepted = f.seen
+	if decoder != nil && start.Lacks != nil {
+		f.needs = newNeedFinder(start.Lacks)
+	}
 
 	_, number := splitName(start.Position.File)
 	var previous *Log
@@ -192,6 +200,9 @@ func (f *follower) add(l *Log, x Transaction) bool {
 	if f.gap = cmp.Or(f.obstacle, f.addStop(l, x)); f.gap != nil {
 		return false
 	}
+	if f.gap = f.addNeeds(x); f.gap != nil {
+		return false
+	}
 
 	r := &f.seen
 	if f.decoder != nil {
@@ -238,6 +249,22 @@ func (f *follower) add(l *Log, x Transaction) bool {
 	return !f.reached
 }
 
+// addNeeds returns nil unless the replay has to end before a transaction.
+func (f *follower) addNeeds(x Transaction) *Gap {
+	if f.needs == nil || len(f.needs.unmet) == 0 {
+		return nil
+	}
+
+	unmet := f.needs.unmet
+	f.needs.unmet = nil
+	f.seen.Unmet = append(f.seen.Unmet, unmet...)
+	if !f.start.EndsAtLack {
+		return nil
+	}
+	f.accepted.Unmet = unmet
+	return unmet[0].gapBefore(x, f.start.Name)
+}
+
 // addStop returns nil unless the decoder cannot be told to stop after a transaction. It ends a domain at the first number that is not
 // below the stop (MariaDB/server sql/rpl_gtid.cc Window_gtid_event_filter::exclude), and without gtid_strict_mode numbers may go back.
 func (f *follower) addStop(l *Log, x Transaction) *Gap {
@@ -281,6 +308,9 @@ func (f *follower) inspection(l *Log, hasStart bool) (depth, func(*binlog.Event)
 	return statementBodies, func(e *binlog.Event) {
 		if f.obstacle == nil && (!hasStart || e.Offset >= f.start.Position.Offset) {
 			f.obstacle = l.obstacleIn(e, f.decoder)
+			if f.needs != nil {
+				f.needs.add(e)
+			}
 		}
 	}
 }

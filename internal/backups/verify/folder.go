@@ -174,7 +174,7 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 		if p := s.Point; p != nil && p.Gap != nil {
 			g := p.Gap
 			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
-			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time().Estimate(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: !g.IsEncrypted && !g.IsLimit})
+			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time().Estimate(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: g.IsFault()})
 		}
 	}
 	return report.Complete(d)

@@ -37,7 +37,7 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 		if summary := p.Backup.Summary; summary != nil && len(summary.DatabaseNames) == 1 {
 			d.Database = summary.DatabaseNames[0]
 		}
-		if p.Gap != nil && !p.Gap.IsEncrypted && !p.Gap.IsLimit {
+		if p.Gap != nil && p.Gap.IsFault() {
 			d.Verdict = report.BackupBad
 			d.Reason = cmp.Or(d.Reason, p.Gap.Text)
 		}

@@ -1,0 +1,221 @@
+package backups
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+)
+
+// A change is explained by the owner, by the logs, by a table with the same columns and rows, or by the history of the table itself.
+
+// A load of undo or dump --replace leaves these, and the operator is told to drop them.
+var (
+	ownDatabase = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
+	savedTable  = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
+
+	// periodInName matches a year, and any smaller units after it.
+	periodInName = regexp.MustCompile(`20\d\d(_?[a-zA-Z]?\d{1,2}){0,3}`)
+)
+
+func isLeftByLoad(t sqldump.TableName) bool {
+	return ownDatabase.MatchString(t.Database) || savedTable.MatchString(t.Table)
+}
+
+// drop returns the fact that accepts the absence of something that the earlier backup has.
+func (d *difference) drop(kind string, name sqldump.TableName) accepted.Fact {
+	return accepted.Fact{Verb: accepted.Dropped, Kind: kind, Name: dotted(d.nameInSQL(name)), Time: d.earlier.Time.Reading}
+}
+
+func (d *difference) purge(table sqldump.TableName) accepted.Fact {
+	return accepted.Fact{Verb: accepted.Purged, Name: dotted(table), Time: d.earlier.Time.Reading}
+}
+
+func (d *difference) omission(name sqldump.TableName) accepted.Fact {
+	return accepted.Fact{Verb: accepted.LeftOut, Name: dotted(d.nameInSQL(name))}
+}
+
+func (d *difference) explainsAbsentDatabase(name string) bool {
+	database := sqldump.TableName{Database: name}
+	isAccepted := d.facts.Has(d.drop("database", database)) || d.facts.Has(d.omission(database))
+	return isAccepted || ownDatabase.MatchString(name) || d.logged.Removes(d.nameInSQL(database).Database, "")
+}
+
+func (d *difference) explainsAbsentTable(table sqldump.TableName) bool {
+	inSQL := d.nameInSQL(table)
+	if d.facts.Has(d.drop("table", table)) || d.facts.Has(d.omission(table)) || d.logged.Removes(inSQL.Database, inSQL.Table) {
+		return true
+	}
+
+	// Only dumps show columns and rows.
+	if d.later.Summary == nil || d.earlier.Summary == nil {
+		return false
+	}
+	return d.wasAlwaysEmpty(table) || d.hasTwin(table) || d.hasExpired(table)
+}
+
+func (d *difference) explainsAbsentObject(o sqldump.Object) bool {
+	if d.facts.Has(d.drop(string(o.Kind), o.TableName)) || d.facts.Has(d.omission(o.TableName)) {
+		return true
+	}
+
+	switch s := d.later.Summary; o.Kind {
+	case sqldump.View:
+		_, isTableNow := s.Rows[o.TableName]
+		return isTableNow || d.logged.Removes(o.Database, o.Table)
+	case sqldump.Trigger: // it goes with its table, whose absence is judged by itself
+		if _, hasTable := s.Rows[sqldump.TableName{Database: o.Database, Table: o.On}]; !hasTable {
+			return true
+		}
+	case sqldump.Routine: // MariaDB keeps them in the table mysql.proc
+		isRoutine := func(other sqldump.Object) bool { return other.Kind == sqldump.Routine }
+		if s.HasUsers && !s.LacksRoutines && strings.Contains(s.Server, "MariaDB") && !slices.ContainsFunc(s.Objects, isRoutine) {
+			return true
+		}
+	}
+	return d.logged.RemovesProgram(o.Database, o.Table)
+}
+
+func (d *difference) explainsFewerRows(table sqldump.TableName) bool {
+	if d.facts.Has(d.purge(table)) || d.facts.Has(accepted.Fact{Verb: accepted.MayEmpty, Name: dotted(table)}) {
+		return true
+	}
+	if d.logged.Resets(table.Database, table.Table) || d.isUsualCount(table) {
+		return true
+	}
+
+	// A dump in one file has all rows that the server had, so any logged DELETE may be the cause. A directory may have lost a file.
+	return !d.later.mayLoseFiles() && (d.hasLoggedDeletes(table, map[sqldump.TableName]bool{}) || d.fluctuates(table))
+}
+
+// mayLoseFiles reports whether a run looks the same after a full disk: mydumper deletes the file that it could not write, and --tab marks no end.
+func (b *Backup) mayLoseFiles() bool { return b.Layout == MydumperFiles || b.Layout == TabFiles }
+
+// hasLoggedDeletes includes the parents of a table, because the logs do not have the rows that a cascade deletes.
+func (d *difference) hasLoggedDeletes(table sqldump.TableName, isVisited map[sqldump.TableName]bool) bool {
+	if isVisited[table] || len(d.logged) == 0 {
+		return false
+	}
+
+	isVisited[table] = true
+	return d.logged.DeletesFrom(table.Database, table.Table) || slices.ContainsFunc(d.earlier.Summary.Parents[table], func(parent sqldump.TableName) bool {
+		return d.hasLoggedDeletes(parent, isVisited)
+	})
+}
+
+// countsOf returns the rows of a table in the earlier backup and in the runs before it, the newest first, as far back as they have them.
+func (d *difference) countsOf(table sqldump.TableName) (counts []int64) {
+	for _, b := range d.past {
+		rows, has := b.catalog.rows[table]
+		if !has || b.Summary == nil || b.Omission(table) != 0 {
+			break
+		}
+		counts = append(counts, rows)
+	}
+	return counts
+}
+
+// wasAlwaysEmpty needs two runs, because any table may be empty for one night.
+func (d *difference) wasAlwaysEmpty(table sqldump.TableName) bool {
+	counts := d.countsOf(table)
+	return len(counts) > 1 && slices.Max(counts) == 0
+}
+
+// isUsualCount reports whether most earlier runs had as few rows as the later one, as with a table for imports.
+func (d *difference) isUsualCount(table sqldump.TableName) bool {
+	const slack = 10
+	now, counts := d.later.catalog.rows[table], d.countsOf(table)
+	alike := 0
+	for _, rows := range counts {
+		if rows <= now+now/4+slack {
+			alike++
+		}
+	}
+	return 2*alike > len(counts) && counts[0] > 2*now
+}
+
+// fluctuates reports whether a table has shrunk before, and has either grown again or lost its oldest rows, as a queue or a cache does.
+// A decline alone is no precedent: it may be the same fault.
+func (d *difference) fluctuates(table sqldump.TableName) bool {
+	counts := d.countsOf(table)
+	for i := 1; i+1 < len(counts); i++ {
+		before, low, after := counts[i+1], counts[i], slices.Max(counts[:i])
+		isRefilled := 2*low < before && 2*low < after
+		isReplaced := low < before && low < after && !sharesRows(d.past[i+1], table, d.past[i], table)
+		if isRefilled || isReplaced {
+			return true
+		}
+	}
+	return false
+}
+
+// sharesRows compares the first rows of two tables in dumps.
+func sharesRows(a *Backup, ofA sqldump.TableName, b *Backup, ofB sqldump.TableName) bool {
+	return slices.ContainsFunc(a.Summary.Samples[ofA], func(row uint32) bool { return slices.Contains(b.Summary.Samples[ofB], row) })
+}
+
+// hasTwin reports whether the later backup has the columns and rows of a table under another name: it was renamed, or it was a copy, such as
+// an online schema change leaves behind.
+func (d *difference) hasTwin(table sqldump.TableName) bool {
+	counts := d.countsOf(table)
+	if len(counts) == 0 {
+		return false
+	}
+
+	// The loss of a table in use must not be excused by an old copy of it. A copy is younger than its original, or never changes.
+	mayBeCopy := len(counts) < len(d.past) || len(counts) > 1 && slices.Min(counts) == slices.Max(counts)
+	beforeCopy := d.past[min(len(counts), len(d.past)-1)]
+
+	for _, witness := range []*Backup{d.later, beforeCopy} {
+		for _, twin := range witness.tablesOfShape(d.earlier.Summary.Shapes[table]) {
+			rows, isThere := d.later.catalog.rows[twin]
+			_, wasThere := d.earlier.catalog.rows[twin]
+			_, isOriginal := beforeCopy.catalog.rows[twin]
+
+			hasRows := counts[0] == 0 || 2*rows >= counts[0] && sharesRows(d.earlier, table, witness, twin)
+			isRenamed := !wasThere && witness == d.later
+			wasCopied := mayBeCopy && isOriginal && rows >= counts[0]-counts[0]/10
+			if isThere && hasRows && (isRenamed || wasCopied) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (b *Backup) tablesOfShape(shape uint32) []sqldump.TableName {
+	if b.Summary == nil || shape == 0 {
+		return nil
+	}
+
+	if b.catalog.byShape == nil {
+		b.catalog.byShape = map[uint32][]sqldump.TableName{}
+		for table, own := range b.Summary.Shapes {
+			b.catalog.byShape[own] = append(b.catalog.byShape[own], table)
+		}
+	}
+	return b.catalog.byShape[shape]
+}
+
+// hasExpired reports whether a table is named after a period, and is older than all tables of its family that are left.
+func (d *difference) hasExpired(table sqldump.TableName) bool {
+	familyOf := func(t sqldump.TableName) sqldump.TableName {
+		return sqldump.TableName{Database: t.Database, Table: periodInName.ReplaceAllString(t.Table, "#")}
+	}
+	if familyOf(table) == table {
+		return false
+	}
+
+	younger := 0
+	for _, other := range d.later.tablesOfShape(d.earlier.Summary.Shapes[table]) {
+		if familyOf(other) != familyOf(table) {
+			continue
+		} else if other.Table < table.Table {
+			return false
+		}
+		younger++
+	}
+	return younger > 0
+}

@@ -1,0 +1,105 @@
+package logs
+
+import (
+	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
+)
+
+// A Need is a table or a database that has to exist before a replay, because the replay writes it and has not created it.
+type Need struct {
+	Database, Table string // Table is "" for a database
+	// IsOfRows says that a row event changes or deletes a row, which fails unless that exists too (error 1032).
+	IsOfRows bool
+}
+
+// Place returns the name as messages take it.
+func (n Need) Place() ddl.Place { return ddl.Place{Database: n.Database, Object: n.Table} }
+
+// A needFinder reads the events of a replay, and finds each need that its backup does not meet, once.
+type needFinder struct {
+	lacks     func(Need) bool
+	maps      map[uint64]binlog.TableMap // of the current transaction
+	isCreated map[ddl.Name]bool
+	isKnown   map[Need]bool
+	unmet     []Need // since the last transaction that was added
+}
+
+func newNeedFinder(lacks func(Need) bool) *needFinder {
+	return &needFinder{lacks: lacks, maps: map[uint64]binlog.TableMap{}, isCreated: map[ddl.Name]bool{}, isKnown: map[Need]bool{}}
+}
+
+func (f *needFinder) add(e *binlog.Event) {
+	switch verb := rowVerbs[e.Type]; {
+	case e.IsGTID():
+		clear(f.maps)
+	case e.Type == binlog.TableMapType: // tables that a trigger or a foreign key only opens have a map too
+		if m, ok := binlog.ParseTableMap(e); ok {
+			f.maps[rowlog.TableID(e)] = m
+		}
+	case verb != "":
+		if m, ok := f.maps[rowlog.TableID(e)]; ok {
+			f.note(Need{m.Database, m.Table, verb != insertInto})
+		}
+	default:
+		if s, ok := statementIn(e); ok {
+			f.addStatement(string(s.Text), s.Database)
+		}
+	}
+}
+
+func (f *needFinder) addStatement(text, database string) {
+	if !ddl.IsSchemaChange(text) {
+		f.addEffects(ddl.Effects(text, database))
+		return
+	}
+
+	s := ddl.Parse(text, database)
+	f.addEffects(s.OnTables)
+	for _, e := range s.OnTargets { // these include temporary tables
+		if s.IsAboutTables() && e.Kind == ddl.Created && s.IsTemporary {
+			f.isCreated[e.Table.Name()] = true
+		}
+	}
+}
+
+// addEffects takes only what is proven, because a need can end a replay.
+func (f *needFinder) addEffects(effects ddl.EffectList) {
+	for _, e := range effects {
+		switch {
+		case e.Kind == ddl.Created:
+			if !e.IsOfDatabase() {
+				f.note(Need{Database: e.Table.Database})
+			}
+			f.isCreated[e.Table.Name()] = true
+		case e.Kind != ddl.Unknown && !e.IsConditional && !e.Table.MayBeAlias:
+			f.note(Need{Database: e.Table.Database, Table: e.Table.Object})
+		}
+
+		if e.Kind == ddl.Renamed {
+			f.isCreated[e.Other.Name()] = true
+		}
+	}
+}
+
+func (f *needFinder) note(n Need) {
+	if f.isKnown[n] {
+		return
+	}
+
+	f.isKnown[n] = true
+	if !f.isCreated[n.Place().Name()] && f.lacks(n) {
+		f.unmet = append(f.unmet, n)
+	}
+}
+
+// gapBefore returns the gap at which the server would stop for an unmet need.
+func (n Need) gapBefore(x Transaction, backup string) *Gap {
+	object := DescribeObject(n.Place())
+	text := "the logs write " + object + ", which " + backup + " lacks"
+	if n.IsOfRows {
+		text = "the logs change rows of " + object + " that " + backup + " lacks"
+	}
+	text += ", so a replay fails at " + x.StartOffset().String() + "; lastwrite dump --until gives the other tables at any later point"
+	return &Gap{Log: x.Log.Name, Text: text, IsOmission: true, IsUnsupported: true, Names: NamesOf(n.Place())}
+}
