@@ -12,7 +12,7 @@ const (
 
 // An Alarm fails the check of a job, although its backups may be good.
 type Alarm struct {
-	Word      string     `json:"word" redact:"keep"` // late, changed, gap, warning
+	Word      string     `json:"word" redact:"keep"` // late, changed, gap, warning; bad for an earlier backup that cannot be restored
 	Text      prose.Text `json:"text"`
 	Accept    []string   `json:"accept,omitempty"`  // the lines for the file of accepted facts that end it
 	IsWarning bool       `json:"warning,omitempty"` // --fail-on error lets it pass

@@ -79,7 +79,7 @@ type Backup struct {
 	filed        []sqldump.TableName        // the tables after which the files of a dump are named
 	catalog      *catalog                   // nil if it was not read
 	named        map[sqldump.TableName]bool // see tables
-	held holdings // see holdings
+	held         holdings                   // see holdings
 	labelled     *label                     // see label
 	isLinked     bool
 	compressions []string // of a dump that was read

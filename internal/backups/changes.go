@@ -68,15 +68,12 @@ func (f *Folder) findChanges(ctx context.Context) {
 	f.findMissingDumps()
 }
 
-// reportLacks names the newest backup of a series that lacks data. The list of backups has the others.
+// reportLacks names what the newest good backup of a series lacks. A job that has all its data again is healed, and the list of backups marks the others.
 func (f *Folder) reportLacks(s *Series) {
-	at := slices.IndexFunc(s.Backups, func(b *Backup) bool { return b.Lack() != nil && !f.IsSuperseded(b) })
-	if at < 0 {
+	if s.Point == nil {
 		return
 	}
-
-	b := s.Backups[at]
-	for _, lack := range s.lacks[b] {
-		s.Changes.addLasting(lack.Text+lack.advice, b)
+	for _, lack := range s.lacks[s.Point.Backup] {
+		s.Changes.raise(report.Changed, lack.Text+lack.advice, lack.facts...)
 	}
 }

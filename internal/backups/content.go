@@ -26,7 +26,7 @@ type catalog struct {
 	hasData   map[sqldump.TableName]bool  // of data files: the table has a file with rows, unlike a view
 	// inDictionary has the InnoDB tables of MariaDB's data files. The verdict on those compares the files with InnoDB's dictionary.
 	inDictionary map[sqldump.TableName]bool
-	byShape map[uint32][]sqldump.TableName // see tablesOfShape
+	byShape      map[uint32][]sqldump.TableName // see tablesOfShape
 }
 
 func isApplicationDatabase(name string) bool { return !sqldump.IsSystemDatabase(name) }

@@ -21,8 +21,8 @@ type Lack struct {
 	advice    string
 	databases []string
 	tables    []sqldump.TableName // under their names in SQL; none if any may be concerned
-	objects []sqldump.Object
-	facts []accepted.Fact // together accept it
+	objects   []sqldump.Object
+	facts     []accepted.Fact // together accept it
 }
 
 // Lack returns nil unless the backup lacks data. No command uses or recommends such a backup, except on the user's choice.

@@ -149,30 +149,3 @@ func hasNoFiles(fsys fs.FS, dir string) bool {
 		return err
 	}) == nil
 }
-
-// IsSuperseded reports whether --latest, --baseline or the retention leaves a failed backup only listed, because a later run of its
-// series, or of the one beside which it is an extra, is good or encrypted.
-func (f *Folder) IsSuperseded(b *Backup) bool {
-	isAccepted := f.Latest || !b.Time.IsZero() && !f.isAfterBaseline(b) || b.hasOutlivedItsBase()
-	if !isAccepted || !b.hasFailed() || b.Series == nil {
-		return false
-	}
-
-	s := b.Series
-	if s.Point == nil && s.IsExtra() {
-		s = s.extraOf
-	}
-	later := s.Sealed()
-	if later == nil && s.Point == nil {
-		return false
-	} else if later == nil {
-		later = s.Point.Backup
-	}
-
-	failed := &item{date: f.timeOf(b.Entry), isDated: f.hasDatedName(b.Entry)}
-	if b.Kind == Missing && b.Time.Zone.IsKnown() { // that of its files; see timeOfSnapshot
-		failed.date = b.Time
-	}
-	good := &item{date: f.timeOf(later.Entry), isDated: f.hasDatedName(later.Entry), backup: later}
-	return failed.precedes(good.provenDate())
-}

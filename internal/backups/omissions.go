@@ -116,31 +116,33 @@ func (index backupsByDatabase) allLack(n logs.Need) bool {
 	return isApplicationDatabase(n.Database) && len(index[""]) == 0 && !slices.ContainsFunc(index[strings.ToLower(n.Database)], meets)
 }
 
-// reportOmitted raises one alarm for the needs that no other has named. sign says what shows that they exist.
+// reportOmitted names the needs that no other text has named. sign says what shows that they exist.
 func (f *Folder) reportOmitted(b *Backup, needs []logs.Need, isReported map[string]bool, sign string) {
 	changes, known := &b.Series.Changes, f.Accepted(b)
 	var facts []accepted.Fact
-	var texts []string
+	var failing, noted []string
 	for _, n := range needs {
 		fact, text := describeNeed(b, n, &changes.Names)
 		isAccepted := known.Has(fact) || known.Has(accepted.Fact{Verb: accepted.LeftOut, Name: n.Database})
+		if isAccepted || isReported[fact.Name] || b.hasLost(n) {
+			continue
+		}
+		isReported[fact.Name] = true
 
-		// The user who names a file has chosen its databases.
-		isOfOtherDatabase := fact.Name == n.Database && b.file().IsArgument()
-		if !isAccepted && !isReported[fact.Name] && !isOfOtherDatabase && !b.hasLost(n) {
-			isReported[fact.Name] = true
-			facts, texts = append(facts, fact), append(texts, text)
+		// Other databases may have their backups elsewhere, and a file that the user names may be a dump of some tables.
+		if !b.IsOfWholeServer() && (fact.Name == n.Database || b.file().IsArgument()) {
+			noted = append(noted, text)
+		} else {
+			facts, failing = append(facts, fact), append(failing, text)
 		}
 	}
-	if len(facts) == 0 {
-		return
-	}
 
-	text := sign + " " + prose.JoinFirst(texts, maxListed) + ", which " + b.Name + " lacks"
-	if b.file().IsArgument() && !b.IsOfWholeServer() { // it may be a dump of some tables, made by hand
-		changes.Notes = append(changes.Notes, text)
-	} else {
-		changes.warn(report.Gap, text+"; check the options and the privileges of the job", facts...)
+	if len(noted) > 0 {
+		changes.Notes = append(changes.Notes, sign+" "+prose.JoinFirst(noted, maxListed)+", of which there is no backup here")
+	}
+	if len(failing) > 0 {
+		text := sign + " " + prose.JoinFirst(failing, maxListed) + ", which " + b.Name + " lacks; check the options and the privileges of the job"
+		changes.warn(report.Gap, text, facts...)
 	}
 }
 
@@ -162,4 +164,3 @@ func describeNeed(b *Backup, n logs.Need, names *analyze.Names) (_ accepted.Fact
 	_, hasDefinition := b.holdings()[n.Place().Name()]
 	return fact, prose.Either(hasDefinition, "rows of ", "the table ") + fact.Name
 }
-

@@ -20,7 +20,7 @@ type Gap struct {
 	IsLimit     bool       // of this program, so the log may be intact
 	// IsUnsupported says that the limit is in the content, so another copy of the log does not help.
 	IsUnsupported bool
-	IsOmission bool // the log is intact, but needs what the backup lacks
+	IsOmission    bool // the log is intact, but needs what the backup lacks
 	Begins        time.Time
 	Resumes       time.Time      // zero if it is not known
 	Names         []analyze.Name // the databases and tables in Text

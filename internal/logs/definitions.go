@@ -13,12 +13,12 @@ import (
 
 // A Definition is what a logged statement or row event has done to a table or a database, if that can explain a difference between backups.
 type Definition struct {
-	at       Offset
-	Time     time.Time
-	lastAt   int64 // differs from the offset only for losesRows
-	LastTime time.Time
-	name     ddl.Name
-	fate     tableFate
+	at        Offset
+	Time      time.Time
+	lastAt    int64 // differs from the offset only for losesRows
+	LastTime  time.Time
+	name      ddl.Name
+	fate      tableFate
 	isProgram bool // a trigger, a routine or an event, whose names are not those of tables
 }
 

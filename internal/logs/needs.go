@@ -100,6 +100,6 @@ func (n Need) gapBefore(x Transaction, backup string) *Gap {
 	if n.IsOfRows {
 		text = "the logs change rows of " + object + " that " + backup + " lacks"
 	}
-	text += ", so a replay fails at " + x.StartOffset().String() + "; lastwrite dump --until gives the other tables at any later point"
+	text += ", so a replay fails at " + x.StartOffset().String() + "; lastwrite dump with --table and --until gives other tables at later points"
 	return &Gap{Log: x.Log.Name, Text: text, IsOmission: true, IsUnsupported: true, Names: NamesOf(n.Place())}
 }

@@ -34,7 +34,7 @@ type Replay struct {
 	FirstTime     time.Time // of the first transaction
 	Last          Transaction
 	Databases     []DatabaseChange
-	Unmet []Need // of its transactions, and of the one before which it ends for that reason
+	Unmet         []Need // of its transactions, and of the one before which it ends for that reason
 	announced     uint64 // seqnos that a load of lastwrite is still to leave out of the log
 	EndsInOpenLog bool   // its server may still be writing to the last log
 

@@ -11,7 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/report"
 )
 
-var alarmLabels = map[string]string{report.Late: "LATE  ", report.Changed: "CHANGED  ", report.Gap: "GAP   "}
+var alarmLabels = map[string]string{report.Late: "LATE  ", report.Changed: "CHANGED  ", report.Gap: "GAP   ", report.BackupBad: "BAD   "}
 
 // printAlarms prints what fails the jobs of a folder, which may be nil.
 func (o *verifyOptions) printAlarms(env invocation.Env, w io.Writer, folder *report.Backups) {

@@ -13,6 +13,9 @@ import (
 // raise adds an alarm to a series, and to the older keys of the JSON form that list all failures and warnings.
 func (r *Result) raise(s *report.Series, a report.Alarm) {
 	s.Alarms = append(s.Alarms, a)
+	if a.Word == report.BackupBad { // the verdict on the backup fails the check already
+		return
+	}
 	if a.IsWarning {
 		s.Warning += prose.If(s.Warning != "", "; ") + a.Text
 		return
