@@ -210,6 +210,7 @@ func (d *difference) lackOfData(names *analyze.Names) *Lack {
 	}
 	if gutted := d.gutted(); len(gutted) > 0 {
 		add(d.describeReduced(gutted, names), gutted, d.purge)
+		lack.advice += prose.If(d.later.catalog.rows[gutted[0]] == 0, "; if it is often emptied, accept that with may-empty %s", dotted(gutted[0]))
 	}
 
 	lack.Text = strings.Join(texts, "; ")

@@ -77,6 +77,7 @@ func TestChangesAndTheirExplanations(t *testing.T) {
 		"an emptied table":        {[]string{rows(1, 110), rows(1, 120), rows(1, 0)}, purged + "2"},
 		"whatever its name":       {[]string{filled("jobs", "n", 1, 300), filled("jobs", "n", 1, 0)}, "purged shop.jobs 2026-03-01"},
 		"a table for imports":     {[]string{rows(1, 0), rows(1, 0), rows(1, 120), rows(1, 0)}, ""},
+		"the same in three runs":  {[]string{rows(1, 0), rows(1, 120), rows(1, 0)}, ""},
 		"a table that was new":    {[]string{rows(1, 0), rows(1, 200), rows(1, 400), rows(1, 0)}, purged + "3"},
 		"a queue":                 {[]string{rows(1, 200), rows(301, 480), rows(501, 750), rows(1, 0)}, ""},
 		"a table that is updated": {[]string{rows(1, 200), rows(301, 500), rows(501, 750), rows(1, 0)}, purged + "3"},

@@ -100,9 +100,10 @@ func (d *difference) hasLoggedDeletes(table sqldump.TableName, isVisited map[sql
 	}
 
 	isVisited[table] = true
-	return d.logged.DeletesFrom(table.Database, table.Table) || slices.ContainsFunc(d.earlier.Summary.Parents[table], func(parent sqldump.TableName) bool {
-		return d.hasLoggedDeletes(parent, isVisited)
-	})
+	if d.logged.DeletesFrom(table.Database, table.Table) || d.logged.Resets(table.Database, table.Table) {
+		return true
+	}
+	return slices.ContainsFunc(d.earlier.Summary.Parents[table], func(parent sqldump.TableName) bool { return d.hasLoggedDeletes(parent, isVisited) })
 }
 
 // countsOf returns the rows of a table in the earlier backup and in the runs before it, the newest first, as far back as they have them.
@@ -123,7 +124,7 @@ func (d *difference) wasAlwaysEmpty(table sqldump.TableName) bool {
 	return len(counts) > 1 && slices.Max(counts) == 0
 }
 
-// isUsualCount reports whether most earlier runs had as few rows as the later one, as with a table for imports.
+// isUsualCount reports whether half the earlier runs had as few rows as the later one, as with a table for imports.
 func (d *difference) isUsualCount(table sqldump.TableName) bool {
 	const slack = 10
 	now, counts := d.later.catalog.rows[table], d.countsOf(table)
@@ -133,7 +134,7 @@ func (d *difference) isUsualCount(table sqldump.TableName) bool {
 			alike++
 		}
 	}
-	return 2*alike > len(counts) && counts[0] > 2*now
+	return len(counts) > 1 && 2*alike >= len(counts) && counts[0] > 2*now
 }
 
 // fluctuates reports whether a table has shrunk before, and has either grown again or lost its oldest rows, as a queue or a cache does.

@@ -103,10 +103,10 @@ func TestAReplayEndsBeforeWhatItsDumpLacks(t *testing.T) {
 
 		if tt.lacked == "" {
 			assert.Nil(t, c.Gap, tt.statements)
-			assert.EqualValues(t, len(tt.statements), c.Replay.Transactions, tt.statements)
+			assert.EqualValues(t, 1+len(tt.statements), c.Replay.Transactions, tt.statements)
 		} else if assert.NotNil(t, c.Gap, tt.statements) {
 			assert.Contains(t, c.Gap.Text, "the logs write "+tt.lacked+", which all lacks")
-			assert.EqualValues(t, len(tt.statements)-1, c.Replay.Transactions, tt.statements)
+			assert.EqualValues(t, len(tt.statements), c.Replay.Transactions, tt.statements)
 		}
 	}
 }
