@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -27,16 +26,6 @@ func (c *Changes) raise(word, text string, facts ...accepted.Fact) {
 func (c *Changes) warn(word, text string, facts ...accepted.Fact) {
 	c.raise(word, text, facts...)
 	c.Alarms[len(c.Alarms)-1].IsWarning = true
-}
-
-// BaselineLayout is the form of Options.Baseline on the command line, in UTC.
-const BaselineLayout = "2006-01-02T15:04"
-
-func baselineFlag(t time.Time) string { return "--baseline " + t.UTC().Format(BaselineLayout) }
-
-// addLasting adds a loss that is found again every night, and says how to accept it.
-func (c *Changes) addLasting(text string, newest *Backup) {
-	c.raise(report.Changed, text+"; if that is intended, add "+baselineFlag(newest.earliestTime()))
 }
 
 // earliestTime is the time of a run for the baseline. The start in its name counts too, because only that is known once it is no longer read.

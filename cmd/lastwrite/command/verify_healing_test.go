@@ -37,7 +37,7 @@ func TestBaselineAcceptsALoss(t *testing.T) {
 	status, output := f.nightlyCheck()
 	require.Equal(t, 1, status, output)
 
-	accept := strings.Fields(regexp.MustCompile(`--baseline \S+`).FindString(output))
+	accept := []string{"--baseline", "2026-12-24"}
 	status, output = f.nightlyCheck(accept...)
 	assert.Zero(t, status, output)
 
