@@ -6,10 +6,14 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/backups/accepted"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 // A change is explained by the owner, by the logs, by a table with the same columns and rows, or by the history of the table itself.
+
+// minSharedRows is low, because the application goes on to change a renamed table.
+const minSharedRows = 0.25
 
 // A load of undo or dump --replace leaves these, and the operator is told to drop them.
 var (
@@ -144,7 +148,7 @@ func (d *difference) fluctuates(table sqldump.TableName) bool {
 	for i := 1; i+1 < len(counts); i++ {
 		before, low, after := counts[i+1], counts[i], slices.Max(counts[:i])
 		isRefilled := 2*low < before && 2*low < after
-		isReplaced := low < before && low < after && !sharesRows(d.past[i+1], table, d.past[i], table)
+		isReplaced := low < before && low < after && sharedRows(d.past[i+1], table, d.past[i], table) == 0
 		if isRefilled || isReplaced {
 			return true
 		}
@@ -152,9 +156,11 @@ func (d *difference) fluctuates(table sqldump.TableName) bool {
 	return false
 }
 
-// sharesRows compares the first rows of two tables in dumps.
-func sharesRows(a *Backup, ofA sqldump.TableName, b *Backup, ofB sqldump.TableName) bool {
-	return slices.ContainsFunc(a.Summary.Samples[ofA], func(row uint32) bool { return slices.Contains(b.Summary.Samples[ofB], row) })
+// sharedRows returns which share of the first rows of a table in one dump a table in another has too. Rows that repeat count once.
+func sharedRows(a *Backup, ofA sqldump.TableName, b *Backup, ofB sqldump.TableName) float64 {
+	own := a.Summary.Samples[ofA]
+	shared := lists.Where(slices.Compact(slices.Sorted(slices.Values(own))), func(row uint32) bool { return slices.Contains(b.Summary.Samples[ofB], row) })
+	return float64(len(shared)) / float64(max(len(own), 1))
 }
 
 // hasTwin reports whether the later backup has the columns and rows of a table under another name: it was renamed, or it was a copy, such as
@@ -175,7 +181,7 @@ func (d *difference) hasTwin(table sqldump.TableName) bool {
 			_, wasThere := d.earlier.catalog.rows[twin]
 			_, isOriginal := beforeCopy.catalog.rows[twin]
 
-			hasRows := counts[0] == 0 || 2*rows >= counts[0] && sharesRows(d.earlier, table, witness, twin)
+			hasRows := counts[0] == 0 || 2*rows >= counts[0] && sharedRows(d.earlier, table, witness, twin) >= minSharedRows
 			isRenamed := !wasThere && witness == d.later
 			wasCopied := mayBeCopy && isOriginal && rows >= counts[0]-counts[0]/10
 			if isThere && hasRows && (isRenamed || wasCopied) {

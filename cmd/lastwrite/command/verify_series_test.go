@@ -62,7 +62,7 @@ func TestVerifyEveryNight(t *testing.T) {
 		"only a monthly one": {func(f folder) { f.remove("daily"); f.writeDump("monthly", "shop", 20, 5) }, 1, "--max-age"},
 		"from the future":    {func(f folder) { f.writeDump("daily", "shop", 31, 50) }, 1, "future"},
 		"much smaller":       {func(f folder) { f.writeDump("daily", "shop", 28, 1) }, 0, "much smaller"},
-		"rows are gone":      {func(f folder) { f.writeDump("daily", "shop", 28, 0) }, 1, "no rows"},
+		"rows are gone":      {func(f folder) { f.writeDump("daily", "shop", 28, 0) }, 1, "(0 instead of 50)"},
 		"tables are gone":    {func(f folder) { f.writeDump("daily", "shop", 28, noTables) }, 1, "no table"},
 		"empty database":     {func(f folder) { f.writeDump("daily", "test", 28, noTables) }, 0, "test.sql"},
 		"schema beside rows": {func(f folder) { f.writeDump("schema", "shop", 28, schemaOnly) }, 0, "no restorable point"},

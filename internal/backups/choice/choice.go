@@ -48,6 +48,7 @@ type Choice struct {
 	// Backups are the names of all that ForRecovery has seen, the newest first, whether it has read them or not.
 	Backups []string
 
+	folder *backups.Folder   // nil in the zero value
 	unread []report.Note     // about what could not be listed
 	unused []*pathlist.Entry // archives that gave nothing
 	// explained are the inputs that need no note if the analysis finds no node in them.
@@ -58,7 +59,6 @@ type Choice struct {
 type chooser struct {
 	Choice
 	Request
-	folder   *backups.Folder
 	verifier *verify.Verifier
 
 	restore             backups.Resolution        // of a whole server
@@ -68,7 +68,7 @@ type chooser struct {
 
 func newChooser(ctx context.Context, list *pathlist.List, r Request) *chooser {
 	f := backups.NewFolder(ctx, list, r.Options)
-	return &chooser{Choice: Choice{explained: map[*pathlist.Input]bool{}}, Request: r, folder: f, verifier: verify.NewVerifier(f, r.Check)}
+	return &chooser{Choice: Choice{folder: f, explained: map[*pathlist.Input]bool{}}, Request: r, verifier: verify.NewVerifier(f, r.Check)}
 }
 
 // isNamed reports whether the request refers to an entry, or to something in it.
@@ -125,7 +125,7 @@ func (c *chooser) finish(ctx context.Context) (*Choice, error) {
 	slices.SortStableFunc(c.Inputs, func(a, b *pathlist.Input) int {
 		return cmp.Or(cmp.Compare(a.Argument, b.Argument), cmp.Compare(placeOf(a), placeOf(b)))
 	})
-	c.unread = slices.Concat(c.unread, c.folder.List.Notes(), c.folder.UnreadFacts)
+	c.unread = append(c.unread, c.folder.List.Notes()...)
 	return &c.Choice, context.Cause(ctx)
 }
 
@@ -142,6 +142,9 @@ func placeOf(in *pathlist.Input) string {
 // Notes names what could not be read or recognized. describe says what an input without a node holds.
 func (c *Choice) Notes(result *pipeline.Result, describe func(*pathlist.Input) string) []report.Note {
 	notes := slices.Clone(c.unread)
+	if c.folder != nil {
+		notes = append(notes, c.folder.UnreadFacts...)
+	}
 	for _, e := range c.unused {
 		notes = append(notes, report.Note{Severity: pathlist.Severity(e.Path, result), Path: e.Path, Text: "not read: " + e.Defect.Text})
 	}

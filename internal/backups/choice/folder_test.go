@@ -21,7 +21,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
 
@@ -164,11 +163,11 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		"no scratch database": {tables: with(5), loss: "database scratch"},
 		"no large table":      {tables: with(0), loss: "shop.orders"},
 		"no small table":      {tables: with(2), loss: "shop.tags"},
-		"renamed table":       {tables: with(0, "shop.purchases=900"), loss: "shop.orders"},
+		"another table":       {tables: with(0, "shop.purchases=900"), loss: "shop.orders"},
 		"large table emptied": {tables: with(0, "shop.orders=0"), loss: "shop.orders (0 instead of 900)"},
 		"small table emptied": {tables: with(2, "shop.tags=0"), loss: "shop.tags (0 instead of 100)"},
 		"small table cleaned": {tables: with(1, "shop.items=20"), notes: 1},
-		"sessions emptied":    {tables: with(3, "shop.sessions=0"), notes: 1},
+		"sessions emptied":    {tables: with(3, "shop.sessions=0"), loss: "may-empty shop.sessions"},
 	} {
 		f := testFolder{t, t.TempDir()}
 		write := func(day int, tables []string) {
@@ -180,7 +179,7 @@ func TestNewestRunIsComparedWithEarlierOnes(t *testing.T) {
 		result := f.check(3, true)
 		assert.Equal(t, tt.loss == "", result.Restorable, name)
 		assert.Contains(t, strings.Join(result.Unmet, ""), tt.loss, name)
-		assert.Equal(t, prose.Either(tt.loss == "", "all-2026-03-03", "all-2026-03-02"), result.Backups.Newest.Backup, name)
+		assert.Equal(t, "all-2026-03-03", result.Backups.Newest.Backup, name)
 		assert.Len(t, result.Notes, tt.notes, name)
 
 		// Growth hides the loss in the size of the newest run, but not in the step before it.

@@ -41,10 +41,11 @@ func TestAMissingTableNeedsAChoiceOnEveryNight(t *testing.T) {
 		c := f.choose(ForRecovery, false)
 		require.NotNil(t, c.Undecided, day)
 		assert.Contains(t, c.Undecided.Reason, "shop.scratch", day)
-		assert.Equal(t, "all-2026-03-01", c.Verification.Backups.Newest.Backup, day)
+		assert.Equal(t, night(day).Format("all-2006-01-02"), c.Verification.Backups.Newest.Backup, day)
 
 		for _, b := range f.check(day, false).Backups.Entries {
-			assert.Equal(t, b.Name != "all-2026-03-01", b.Verdict == report.BackupBad, b.Name)
+			assert.Equal(t, b.Name != "all-2026-03-01", b.IsIncomplete, b.Name)
+			assert.NotEqual(t, report.BackupBad, b.Verdict, b.Name)
 		}
 	}
 }
