@@ -67,6 +67,9 @@ func (c *chooser) resolveRestore(ctx context.Context) {
 	shown := c.restore
 	if shown.Point == nil && f.Point != nil && !f.Point.Backup.IsOfWholeServer() {
 		databases := f.Point.Backup.Summary.DatabaseNames
+		if lack := f.Point.Backup.Lack(); lack != nil && lack.Earlier != nil && lack.Earlier.Summary != nil { // it may have lost a whole one
+			databases = slices.Concat(databases, lack.Earlier.Summary.DatabaseNames)
+		}
 		shown = f.Resolve(ctx, backups.Need{Accepts: hasRows, Tables: func(database, _ string) bool { return slices.Contains(databases, database) }})
 	}
 	if shown.HasCompletePoint && !c.hasNodes() { // only the user knows whether the later writes or the lost data matter more
