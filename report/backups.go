@@ -117,16 +117,20 @@ type Period struct {
 
 // Text describes a period in one line, without its gap.
 func (p Period) Text() string {
-	minute := func(t time.Time) string {
-		return prose.Either(t.IsZero(), "an unknown time", t.UTC().Format("2006-01-02 15:04"))
+	layout := "2006-01-02 15:04"
+	if p.IsContinuous && p.To.Sub(p.From) < time.Minute {
+		layout = time.DateTime
+	}
+	format := func(t time.Time) string {
+		return prose.Either(t.IsZero(), "an unknown time", t.UTC().Format(layout))
 	}
 	switch {
 	case p.IsContinuous:
-		return "any point from " + minute(p.From) + " to " + minute(p.To)
+		return "any point from " + format(p.From) + " to " + format(p.To)
 	case p.Backups == 1:
-		return "the backup of " + minute(p.From)
+		return "the backup of " + format(p.From)
 	}
-	return prose.Count(p.Backups, "backup") + " from " + minute(p.From) + " to " + minute(p.To) + ", no point between"
+	return prose.Count(p.Backups, "backup") + " from " + format(p.From) + " to " + format(p.To) + ", no point between"
 }
 
 // A RestorePoint is the newest state that can be restored, or the newest that is not after --until.

@@ -1,14 +1,11 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"io"
-	"maps"
 	"path"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,8 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
-	"github.com/lastwrite/lastwrite/kit/escape"
-	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 )
@@ -39,8 +34,9 @@ type verifyOptions struct {
 	CheckName      string
 	AllowEncrypted bool
 
-	hasMetrics     bool // they were written
-	insistsOnPages bool // --deep was typed, so a bundle is refused
+	now            time.Time // from which ages are measured
+	hasMetrics     bool      // they were written
+	insistsOnPages bool      // --deep was typed, so a bundle is refused
 }
 
 func newVerify(env invocation.Env) *cobra.Command {
@@ -84,7 +80,7 @@ that. Status 4 means that something was not checked.`,
 	cmd.Flags().StringVar(&o.FailOn, "fail-on", "warning", "exit with status 1 for results of this `SEVERITY` or worse: error, warning, never")
 	cmd.Flags().BoolVar(&o.AllowEncrypted, "allow-encrypted", false, "let encrypted backups pass by their age and size")
 	cmd.Flags().StringVar(&o.CheckName, "check-name", "", "label all metrics with this `NAME`, if several checks write them")
-	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show the premises of each verdict, with their evidence")
+	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show all backups and notes, and the premises of each verdict")
 	cmd.Flags().BoolVar(&o.Deep, "deep", true, "check every page of InnoDB and SQLite databases; --deep=false skips that")
 	cmd.Flags().BoolVar(&o.NoRows, "no-rows", false, "do not compare the rows of Galera nodes")
 	cmd.Flags().StringVar(&o.Manifest, "manifest", "", "compare a single DIR with this hashdeep `FILE` (paths relative to DIR)")
@@ -165,7 +161,8 @@ func runVerify(ctx context.Context, env invocation.Env, args []string, o *verify
 	if o.AllowEncrypted {
 		v.AllowEncrypted()
 	}
-	o.checkAges(v, a, asOf.instead(env.Now(), v), maxAge, maxBackupAge)
+	o.now = asOf.instead(env.Now(), v)
+	o.checkAges(v, a, o.now, maxAge, maxBackupAge)
 	_, a.Incomplete = a.InputNotes() // of the inputs that are left
 	v.Notes = append(v.Notes, a.Problems()...)
 	if err := o.useManifests(ctx, a, v); err != nil {
@@ -204,86 +201,6 @@ func (o *verifyOptions) statusOf(v *verify.Result, isIncomplete bool) int {
 		return invocation.ExitFindings
 	}
 	return invocation.ExitOK
-}
-
-func verdictWord(verdict string) string {
-	return cmp.Or(map[string]string{report.BackupGood: "good", report.BackupPassed: "pass", report.BackupBad: "BAD "}[verdict], "not checked")
-}
-
-// printNode prints the verdict on a directory, and what is wrong with it.
-func (o *verifyOptions) printNode(env invocation.Env, w io.Writer, n verify.Node) {
-	fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("%s  %s  %s  ", verdictWord(n.Verdict), escape.Text(n.Name), escape.Text(n.Position)), escape.Text(n.How)))
-	printProblems(env, w, n)
-	pages(invocation.Printer{Writer: w}, n.Checked)
-	printRollForward(env, w, n.RollForward)
-	o.printBasis(env, w, n.Basis)
-}
-
-func printProblems(env invocation.Env, w io.Writer, n verify.Node) {
-	for _, p := range n.Problems {
-		if isRepeated := p.Detail == prose.Sentence(n.How)+"."; !isRepeated {
-			fmt.Fprint(w, invocation.FoldedFor(env, "      "+p.ID+"  ", escape.Text(p.Detail)))
-		}
-	}
-}
-
-func printRollForward(env invocation.Env, w io.Writer, r *verify.RollForward) {
-	if r != nil {
-		fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(r.Text)), prose.If(r.Extract != "", "%s\n", escape.Text(r.Extract)))
-	}
-}
-
-// printRemarks prints what follows the verdicts.
-func (o *verifyOptions) printRemarks(env invocation.Env, w io.Writer, v *verify.Result) {
-	labels := map[analyze.Severity]string{analyze.Error: "BAD   ", analyze.Warning: "warn  ", analyze.Info: "note  "}
-	shown := map[analyze.Severity]int{}
-	hidden := 0
-	isShown := func(n report.Note) bool {
-		shown[n.Severity]++
-		if !o.Verbose && v.IsFolder() && shown[n.Severity] > maxRemarks {
-			hidden++
-			return false
-		}
-		return true
-	}
-
-	for _, n := range lists.Where(v.Remarks(), isShown) {
-		fmt.Fprint(w, invocation.FoldedFor(env, labels[n.Severity], escape.Text(n.Text)))
-	}
-	for _, n := range lists.Where(v.Notes, isShown) {
-		fmt.Fprint(w, invocation.FoldedFor(env, escape.Text(n.Path)+": ", escape.Text(n.Text)))
-	}
-	printHidden(w, hidden, "remark")
-
-	for _, f := range v.Files {
-		fmt.Fprintf(w, "BAD   %s: %s\n", escape.Text(f.Path), f.Problem)
-	}
-	if v.Compared > 0 && len(v.Files) == 0 && v.SizesOnly == 0 {
-		fmt.Fprintf(w, "%s  all %d files match the manifest\n", prose.Either(v.IsDeep, "good", "pass"), v.Compared)
-	}
-}
-
-// pages sums up what the page check found in one node, with a line for each file with
-// damage.
-func pages(p invocation.Printer, checked []analyze.FileCheck) {
-	total, kinds := uint64(0), map[string]uint64{}
-	for _, f := range checked {
-		total += f.Pages
-		for _, k := range f.Kinds {
-			kinds[k.Kind] += k.Pages
-		}
-		mended := prose.If(f.Mended > 0, "; %d of them are repaired at startup", f.Mended)
-		if f.Damaged > 0 {
-			p.Line("      %s: %d of %s damaged%s", f.File, f.Damaged, prose.Count(f.Pages, "page"), mended)
-		}
-	}
-	var parts []string
-	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
-		parts = append(parts, fmt.Sprintf("%s %d", kind, kinds[kind]))
-	}
-	if len(checked) > 0 {
-		p.Line("      %s, %s checked: %s", prose.Count(len(checked), "file"), prose.Count(total, "page"), strings.Join(parts, ", "))
-	}
 }
 
 // longRead is the size from which a check takes long enough to announce it.

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
+	"unicode/utf8"
 
-	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
@@ -68,67 +67,123 @@ func newestOfEachSeries(newestFirst []report.Backup, most int) []report.Backup {
 
 // printFolder prints the newest restorable point, the jobs, the backups and the ranges of logs. It returns the other nodes.
 func (o *verifyOptions) printFolder(env invocation.Env, w io.Writer, v *verify.Result, request verifyRequest) []verify.Node {
-	folder := v.Backups
-	printNewest(env, w, folder, request)
-	o.printSeries(env, w, folder)
-
-	isShown := o.shownBackups(folder.Entries)
-	nameWidth := 0
-	positionWidth := 0
-	for _, b := range lists.Where(folder.Entries, func(b report.Backup) bool { return isShown[b.Name] }) {
-		nameWidth = max(nameWidth, len(escape.Text(b.Name)))
-		positionWidth = max(positionWidth, len(escape.Text(b.Position)))
+	o.printNewest(env, w, v, request)
+	if !v.IsLoneBackup() {
+		o.printSeries(env, w, v.Backups)
 	}
-	const widestColumn = 56
+	others := o.printBackups(env, w, v)
+	o.printLogs(env, w, v.Backups)
+	return others
+}
+
+// A backupLine is a backup with its verdict. That is zero if it is only listed.
+type backupLine struct {
+	report.Backup
+	node verify.Node
+}
+
+// printBackups prints a line for each backup, and its faults below that. It returns the other nodes.
+func (o *verifyOptions) printBackups(env invocation.Env, w io.Writer, v *verify.Result) []verify.Node {
+	folder := v.Backups
+	isShown := o.shownBackups(folder.Entries)
+	var lines []backupLine
 	nodes := v.Nodes // those of the verified entries come first, in the same order
 	for _, b := range folder.Entries {
-		n := verify.Node{Restorable: true}
-		word := "-   "
+		line := backupLine{Backup: b}
 		if len(nodes) > 0 && nodes[0].Name == b.Name {
-			n = nodes[0]
-			nodes = nodes[1:]
-			word = verdictWord(n.Verdict)
+			line.node, nodes = nodes[0], nodes[1:]
 		}
-		if !isShown[b.Name] {
-			continue
+		if isShown[b.Name] {
+			lines = append(lines, line)
 		}
-
-		when := prose.Either(b.Time.IsZero(), "-", b.Time.Format("2006-01-02 15:04"))
-		line := fmt.Sprintf("%s  %-*s  %-16s  %-*s  %8s  %s", word, min(nameWidth, widestColumn), escape.Text(b.Name), when,
-			min(max(positionWidth, 1), widestColumn), escape.Text(cmp.Or(b.Position, "-")), b.SizeText(), b.KindText())
-		fmt.Fprintln(w, line)
-		if !n.Restorable || n.IsIncomplete {
-			fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(n.How)))
-			printProblems(env, w, n)
-		}
-		if !n.Restorable || o.Verbose {
-			pages(invocation.Printer{Writer: w}, n.Checked)
-		}
-		if n.RollForward != nil && (folder.Newest == nil || folder.Newest.Transactions == 0 || n.RollForward.Extract != "") {
-			printRollForward(env, w, n.RollForward)
-		}
-		o.printBasis(env, w, n.Basis)
 	}
-	printHidden(w, len(folder.Entries)-len(isShown), "backup")
-	o.printLogs(env, w, folder)
+
+	table := alignBackups(lines, true)
+	if !fitsTerminal(env, table...) && !o.Verbose {
+		table = alignBackups(lines, false)
+	}
+	for i, line := range lines {
+		if fitsTerminal(env, table[i]) {
+			fmt.Fprintln(w, table[i])
+		} else {
+			printFolded(env, w, line.word()+"  ", line.Name+", "+line.when())
+			printFolded(env, w, underVerdict, line.kind()+prose.If(line.Size > 0, ", %s", line.SizeText())+prose.If(line.Position != "", ", %s", line.Position))
+		}
+		o.printFaults(env, w, folder, line.node)
+	}
+	printHidden(w, len(folder.Entries)-len(lines), "backup")
 	return nodes
 }
 
-func printNewest(env invocation.Env, w io.Writer, folder *report.Backups, request verifyRequest) {
-	p := folder.Newest
+func (l backupLine) word() string {
+	return prose.Either(l.node.Verdict == "", "-   ", verdictWord(l.node.Verdict))
+}
+
+func (l backupLine) when() string {
+	return prose.Either(l.Time.IsZero(), "-", l.Time.Format("2006-01-02 15:04"))
+}
+
+func (l backupLine) kind() string { return l.KindText() + prose.If(l.node.Live, ", not shut down") }
+
+// alignBackups returns the rows of a table.
+func alignBackups(lines []backupLine, withPositions bool) []string {
+	const widestColumn = 56
+	nameWidth, positionWidth := 0, 0
+	for _, l := range lines {
+		nameWidth = min(max(nameWidth, len(escape.Text(l.Name))), widestColumn)
+		positionWidth = min(max(positionWidth, len(escape.Text(l.Position))), widestColumn)
+	}
+
+	return lists.Map(lines, func(l backupLine) string {
+		position := prose.If(withPositions && positionWidth > 0, "%-*s  ", positionWidth, escape.Text(cmp.Or(l.Position, "-")))
+		return fmt.Sprintf("%s  %-*s  %-16s  %s%8s  %s", l.word(), nameWidth, escape.Text(l.Name), l.when(), position, l.SizeText(), l.kind())
+	})
+}
+
+// fitsTerminal reports whether no terminal would cut one of some lines.
+func fitsTerminal(env invocation.Env, lines ...string) bool {
+	width, isTerminal := env.Terminal(env.Stdout)
+	return !isTerminal || width <= 0 || !slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > width })
+}
+
+// printFaults prints what belongs below the line of a backup.
+func (o *verifyOptions) printFaults(env invocation.Env, w io.Writer, folder *report.Backups, n verify.Node) {
+	if n.Verdict != "" && (!n.Restorable || n.IsIncomplete) {
+		printFolded(env, w, underVerdict, n.How)
+		printProblems(env, w, n, o.Verbose)
+	}
+	printDamagedFiles(env, w, n.Checked)
+	if n.RollForward != nil && (folder.Newest == nil || folder.Newest.Transactions == 0 || n.RollForward.Extract != "") {
+		printRollForward(env, w, n.RollForward)
+	}
+	o.printBasis(env, w, n.Basis)
+}
+
+func (o *verifyOptions) printNewest(env invocation.Env, w io.Writer, v *verify.Result, request verifyRequest) {
+	folder, p := v.Backups, v.Backups.Newest
 	printWorstSeries(env, w, folder)
 	if p == nil {
-		fmt.Fprint(w, invocation.FoldedFor(env, "", escape.Text("No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")), "\n")
+		if !v.IsLoneBackup() || request.Until != "" { // otherwise the first line has said so
+			printFolded(env, w, "", "No backup is known to be restorable"+prose.If(request.Until != "", " to %s", request.Until)+".")
+		}
+		fmt.Fprintln(w)
 		return
 	}
+
 	heading := prose.Either(request.Until == "" && !folder.IsShallow, "Newest restorable point", folder.PointHeading()) + ": "
-	fmt.Fprint(w, invocation.FoldedFor(env, heading, escape.Text(backups.DescribeTime(p.Clock())+prose.If(p.Position != "", ", %s", p.Position))))
-	fmt.Fprint(w, invocation.FoldedFor(env, "  from      ", escape.Text(p.Needs)))
-	for _, row := range p.Source.Rows() {
-		fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("  %-10s", row[0]), escape.Text(row[1])))
+	printFolded(env, w, heading, backups.DescribeTime(p.Clock())+prose.If(p.Position != "", ", %s", p.Position))
+	if age := v.Age(o.now); v.IsLoneBackup() && age != "" {
+		printFolded(env, w, "  age       ", age)
+	}
+	printFolded(env, w, "  from      ", p.Needs)
+
+	source := p.Source
+	source.Backup = "" // its line has the same
+	for _, row := range source.Rows() {
+		printFolded(env, w, fmt.Sprintf("  %-10s", row[0]), row[1])
 	}
 	if p.Undecided != "" {
-		fmt.Fprint(w, invocation.FoldedFor(env, "  note      ", escape.Text("a restore will ask for a choice: "+p.Undecided)))
+		printFolded(env, w, "  note      ", "a restore will ask for a choice: "+p.Undecided)
 	}
 	if b := lists.First(folder.Entries, func(b report.Backup) bool { return b.Name == p.Backup }); b.Kind != string(backups.Dump) {
 		fmt.Fprintln(w, "  steps     "+escape.Text(request.Steps))
@@ -157,9 +212,9 @@ func printWorstSeries(env invocation.Env, w io.Writer, folder *report.Backups) {
 	switch {
 	case worst.Verdict != report.BackupBad, !worst.Encrypted.IsZero():
 	case worst.Newest == nil:
-		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" has no usable backup")))
+		printFolded(env, w, "Worst job: ", worst.Name+" has no usable backup")
 	case worst.Newest.Time.Before(folder.Newest.Time):
-		fmt.Fprint(w, invocation.FoldedFor(env, "Worst job: ", escape.Text(worst.Name+" reaches only "+backups.DescribeTime(worst.Newest.Clock()))))
+		printFolded(env, w, "Worst job: ", worst.Name+" reaches only "+backups.DescribeTime(worst.Newest.Clock()))
 	}
 }
 
@@ -169,17 +224,17 @@ func (o *verifyOptions) printSeries(env invocation.Env, w io.Writer, folder *rep
 	words := map[string]string{report.BackupGood: "ok", report.BackupPassed: "ok", report.BackupBad: "FAILED", report.BackupUnchecked: "unknown"}
 	shown := o.limit(len(all), maxSeries)
 	for _, s := range worstFirst(all)[:shown] {
-		fmt.Fprint(w, invocation.FoldedFor(env, "job   ", escape.Text(s.Name+": "+words[s.Verdict]+"; "+o.describeSchedule(s))))
+		printFolded(env, w, "job   ", s.Name+": "+words[s.Verdict]+"; "+o.describeSchedule(s))
 		if !s.Encrypted.IsZero() {
-			fmt.Fprintf(w, "        an encrypted backup of %s, %s\n", backups.DescribeTime(s.EncryptedClock(folder.Entries)), prose.Size(s.Size))
+			printFolded(env, w, "        ", "an encrypted backup of "+backups.DescribeTime(s.EncryptedClock(folder.Entries))+", "+prose.Size(s.Size))
 		}
 
 		hidden := len(s.Periods) - o.limit(len(s.Periods), maxPeriods)
 		for _, p := range slices.Backward(s.Periods[hidden:]) {
 			if p.Gap != "" {
-				fmt.Fprint(w, invocation.FoldedFor(env, "        gap: ", escape.Text(p.Gap)))
+				printFolded(env, w, "        gap: ", p.Gap)
 			}
-			fmt.Fprintln(w, "        "+p.Text())
+			printFolded(env, w, "        ", p.Text())
 		}
 		printHidden(w, hidden, "period")
 	}
@@ -194,7 +249,7 @@ func (o *verifyOptions) printLogs(env invocation.Env, w io.Writer, folder *repor
 	hidden := len(folder.Logs) - o.limit(len(folder.Logs), maxRanges)
 	for _, logs := range folder.Logs[hidden:] {
 		names := logs.First + prose.If(logs.Count > 1, " to %s", logs.Last)
-		fmt.Fprint(w, invocation.FoldedFor(env, "logs  ", escape.Text(names+prose.If(!logs.From.IsZero(), ", from %s", logs.From.Format("2006-01-02 15:04")))))
+		printFolded(env, w, "logs  ", names+prose.If(!logs.From.IsZero(), ", from %s", logs.From.Format("2006-01-02 15:04")))
 	}
 	printHidden(w, hidden, "log range")
 
@@ -208,21 +263,10 @@ func (o *verifyOptions) printLogs(env invocation.Env, w io.Writer, folder *repor
 		if gap.EndsReplay && p != nil {
 			text += ". Nothing after " + cmp.Or(p.Position, p.Backup) + " can be replayed"
 		}
-		fmt.Fprint(w, invocation.FoldedFor(env, prose.Either(gap.IsFault, "BAD   ", "note  "), escape.Text(text+".")))
+		printFolded(env, w, prose.Either(gap.IsFault, "BAD   ", "note  "), text+".")
 	}
 	printHidden(w, len(gaps)-shown, "gap")
 	if p != nil && p.Caveat != "" {
-		fmt.Fprint(w, invocation.FoldedFor(env, "note  ", escape.Text(p.Caveat+".")))
-	}
-}
-
-// printBasis prints the premises of a verdict with -v.
-func (o *verifyOptions) printBasis(env invocation.Env, w io.Writer, basis analyze.Basis) {
-	if !o.Verbose {
-		return
-	}
-	for _, p := range basis {
-		files := lists.Map(p.Evidence, func(e analyze.Evidence) string { return e.File })
-		fmt.Fprint(w, invocation.FoldedFor(env, fmt.Sprintf("      %-12s  ", p.Support), escape.Text(p.Text+prose.If(len(files) > 0, " [%s]", strings.Join(files, ", ")))))
+		printFolded(env, w, "note  ", p.Caveat+".")
 	}
 }

@@ -5,10 +5,12 @@ import (
 	"io"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups/verify"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/html"
 	"github.com/lastwrite/lastwrite/report/json"
@@ -41,7 +43,7 @@ type verifyRequest struct {
 // hasSummary reports whether the screen needs a first line with the verdict on all inputs.
 func hasSummary(v *verify.Result) bool {
 	startsWithGood := len(v.Nodes) > 0 && v.Nodes[0].Restorable
-	return v.IsFolder() || startsWithGood && !v.Restorable
+	return v.Backups != nil || startsWithGood && !v.Restorable
 }
 
 func (o *verifyOptions) render(env invocation.Env, w io.Writer, format string, v *verify.Result, request verifyRequest) error {
@@ -60,9 +62,9 @@ func (o *verifyOptions) render(env invocation.Env, w io.Writer, format string, v
 	}
 	nodes := v.Nodes
 	if hasSummary(v) {
-		fmt.Fprintln(w, escape.Text(v.Summary().Text))
+		printFolded(env, w, "", v.Summary().Text)
 	}
-	if v.IsFolder() {
+	if v.Backups != nil {
 		nodes = o.printFolder(env, w, v, request)
 	}
 	for _, n := range nodes {
@@ -70,5 +72,38 @@ func (o *verifyOptions) render(env invocation.Env, w io.Writer, format string, v
 	}
 	o.printAlarms(env, w, v.Backups)
 	o.printRemarks(env, w, v)
+	if advice := v.Advice(); advice != "" {
+		printFolded(env, w, "Do    ", advice)
+	}
 	return nil
+}
+
+// printRemarks prints what follows the verdicts.
+func (o *verifyOptions) printRemarks(env invocation.Env, w io.Writer, v *verify.Result) {
+	labels := map[analyze.Severity]string{analyze.Error: "BAD   ", analyze.Warning: "warn  ", analyze.Info: "note  "}
+	shown := map[analyze.Severity]int{}
+	hidden := 0
+	isShown := func(n report.Note) bool {
+		shown[n.Severity]++
+		if !o.Verbose && v.Backups != nil && shown[n.Severity] > maxRemarks {
+			hidden++
+			return false
+		}
+		return true
+	}
+
+	for _, n := range lists.Where(v.Remarks(o.Verbose), isShown) {
+		printFolded(env, w, labels[n.Severity], n.Text)
+	}
+	for _, n := range lists.Where(v.Notes, isShown) {
+		printFolded(env, w, escape.Text(n.Path)+": ", n.Text)
+	}
+	printHidden(w, hidden, "remark")
+
+	for _, f := range v.Files {
+		printFolded(env, w, labels[analyze.Error], fmt.Sprintf("%s: %s", f.Path, f.Problem))
+	}
+	if v.Compared > 0 && len(v.Files) == 0 && v.SizesOnly == 0 {
+		fmt.Fprintf(w, "%s  all %d files match the manifest\n", prose.Either(v.IsDeep, "good", "pass"), v.Compared)
+	}
 }

@@ -55,6 +55,7 @@ func (v *Verifier) Verify(ctx context.Context, b *backups.Backup) bool {
 	}
 	b.Verdict = &backups.Verdict{}
 	e := &examination{Backup: b, names: &v.names, rewritesStatements: v.RewritesStatements}
+	e.isOfBackup = true
 	e.node = Node{Name: b.Name, Path: b.Path, System: b.System(), Position: "-"}
 	required := []analyze.PremiseID{fileIsReadable}
 	switch {

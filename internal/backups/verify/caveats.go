@@ -8,15 +8,23 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/innodb"
 )
 
+// notePlaceInCluster warns of the peers that may be ahead of a node. Those of a backup always are.
+func (a *assessment) notePlaceInCluster(c *analyze.Cluster, n *analyze.Node) {
+	if n.System == "galera" && len(c.Verdict.Missing) > 0 && !a.isOfBackup {
+		a.node.Caveats = append(a.node.Caveats, "other members were not compared; to recover their cluster, run analyze on all of them before any bootstrap")
+	}
+
+	const ofReplica = "it is a replica, so it may be behind its source"
+	if n.Role == "replica" && a.isOfBackup {
+		a.node.Details = append(a.node.Details, ofReplica)
+	} else if n.Role == "replica" {
+		a.node.Caveats = append(a.node.Caveats, ofReplica)
+	}
+}
+
 // caveats returns what the verdict on a node does not cover.
-func caveats(c *analyze.Cluster, n *analyze.Node) []string {
+func caveats(n *analyze.Node) []string {
 	out := slices.Clone(n.Caveats)
-	if n.System == "galera" && len(c.Verdict.Missing) > 0 {
-		out = append(out, "other members were not compared; to recover their cluster, run analyze on all of them before any bootstrap")
-	}
-	if n.Role == "replica" {
-		out = append(out, "it is a replica, so it may be behind its source")
-	}
 	var unverifiable uint64
 	for _, file := range n.Checked {
 		for _, count := range file.Kinds {

@@ -33,7 +33,7 @@ func (e *examination) examineDump() {
 	case s.IsComplete:
 		e.show(fileIsReadable, "each file of the dump ends with a whole statement", path.Base(e.Path))
 		e.assumeSuccess("mydumper writes its end time after an error too")
-		e.addCaveat("myloader restores it into a running server; analyze prints the commands, and plan writes no script")
+		e.addDetail("myloader restores it into a running server; analyze prints the commands, and plan writes no script")
 		if e.Layout != backups.CountedMydumperFiles {
 			e.addCaveat("this release of mydumper states no numbers of rows, so a deleted file with rows goes unnoticed")
 			if len(e.EmptyFiles) > 0 {
@@ -61,9 +61,9 @@ func (e *examination) examineDump() {
 			"dump with --default-character-set=utf8mb4")
 	}
 	if !e.HasTime && len(s.Times) > 1 {
-		e.addCaveat("the dump states its time in a translated or ambiguous form, so the latest meaning that fits its file is taken")
+		e.addDetail("the dump states its time in a translated or ambiguous form, so the latest meaning that fits its file is taken")
 	} else if !e.HasTime {
-		e.addCaveat("the dump states no time, so its age is that of its name or file, which a copy may have renewed")
+		e.addDetail("the dump states no time, so its age is that of its name or file, which a copy may have renewed")
 	}
 }
 
@@ -137,6 +137,8 @@ func (e *examination) quoteTable(name sqldump.TableName) string {
 }
 
 func (e *examination) addCaveat(text string) { e.node.Caveats = append(e.node.Caveats, text) }
+
+func (e *examination) addDetail(text string) { e.node.Details = append(e.node.Details, text) }
 
 // assumeSuccess is for a run whose files look the same after a failure.
 func (e *examination) assumeSuccess(reason string) {

@@ -38,11 +38,11 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 			}
 		}
 		if b.Kind == backups.Dump && !b.IsOfIncus && !hasAccounts {
-			n.Caveats = append(n.Caveats, "the dump lacks the database mysql, so it is not of the whole server")
+			n.Details = append(n.Details, "the dump lacks the database mysql, so it is not of the whole server")
 		}
 		isNewest := f.Point != nil && f.Point.Backup == b
 		if isNewest && b.Kind == backups.Dump && b.IsOfWholeServer() && b.Summary.LacksRoutines {
-			n.Caveats = append(n.Caveats, "the dump was made without --routines, so it lacks any stored procedures and functions")
+			n.Details = append(n.Details, "the dump was made without --routines, so it lacks any stored procedures and functions")
 		}
 		if isVerified && !f.IsSuperseded(b) {
 			n.Basis = b.Verdict.Basis // its series may have refuted it since
@@ -216,9 +216,4 @@ func describeBackup(b *backups.Backup) report.Backup {
 		d.Reason, d.IsIncomplete = lack.Text, true
 	}
 	return d
-}
-
-// IsFolder reports whether there is more to show than one backup.
-func (r *Result) IsFolder() bool {
-	return r.Backups != nil && len(r.Backups.Entries)+len(r.Backups.Logs) > 1
 }

@@ -19,6 +19,6 @@ func TestManifestWithoutDigestsIsAWarning(t *testing.T) {
 	require.NoError(t, r.CompareManifest(manifest, &source.Manifest{Files: []source.ManifestFile{{Path: "table", Size: 3}}}))
 
 	assert.Equal(t, 1, r.SizesOnly)
-	require.Len(t, r.Remarks(), 1)
-	assert.Equal(t, analyze.Warning, r.Remarks()[0].Severity)
+	require.Len(t, r.Remarks(false), 1)
+	assert.Equal(t, analyze.Warning, r.Remarks(false)[0].Severity)
 }

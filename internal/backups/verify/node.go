@@ -27,6 +27,7 @@ type Node struct {
 	Problems     []Problem           `json:"problems"`
 	Checked      []analyze.FileCheck `json:"checked"`              // none with --deep=false
 	Caveats      []string            `json:"caveats,omitempty"`    // what the verdict does not cover
+	Details      []string            `json:"details,omitempty"`    // how it was made; the same holds for every run of its job
 	IsSealed     bool                `json:"encrypted,omitempty"`  // only its age and size can be seen
 	IsIncomplete bool                `json:"incomplete,omitempty"` // its files are intact, but it lacks data
 	Live         bool                `json:"-"`                    // the server was not shut down
@@ -60,8 +61,9 @@ type Origin interface {
 func (a *assessment) describe(c *analyze.Cluster, n *analyze.Node) {
 	a.node = Node{
 		Name: n.Name, Path: n.Path, System: n.System, Product: n.Product, Position: phrase.Position(c, n),
-		Checked: n.Checked, Caveats: caveats(c, n), Live: n.Live, Problems: a.node.Problems,
+		Checked: n.Checked, Caveats: caveats(n), Live: n.Live, Problems: a.node.Problems,
 	}
+	a.notePlaceInCluster(c, n)
 }
 
 // assessDirectory settles the premises that every data directory needs, whatever made it, and reports whether they hold.
@@ -245,8 +247,9 @@ func restoresAlone(c *analyze.Cluster, n *analyze.Node) (how string, ok bool) {
 		return "files of the database are missing or damaged", false
 	}
 	how = map[analyze.Outcome]string{
-		analyze.Clean: "starts, but not with all its data or not on its own", analyze.Discards: "starts, but silently drops data",
-		analyze.Refuses: "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "may or may not start",
+		analyze.Clean:    prose.Either(len(c.Nodes) > 1, "starts, but not with all its data or not on its own", "cannot be restored as it is"),
+		analyze.Discards: "starts, but silently drops data",
+		analyze.Refuses:  "does not start", analyze.Crashes: "crashes", analyze.Hangs: "hangs", analyze.Unknown: "may or may not start",
 	}[n.Start.Outcome]
 	return how + prose.If(n.Start.Error != "", ": %s", n.Start.Error), false
 }

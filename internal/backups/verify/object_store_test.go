@@ -18,5 +18,5 @@ func TestObjectStoreIsJudgedByItsRebuild(t *testing.T) {
 	store.RebuildsTo = new(uint64)
 	_, ok = restores(c, n)
 	assert.True(t, ok)
-	assert.NotEmpty(t, caveats(c, n))
+	assert.NotEmpty(t, caveats(n))
 }

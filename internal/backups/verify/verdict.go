@@ -24,8 +24,9 @@ const (
 
 // An assessment collects the premises of one verdict, on a backup or on any other data directory.
 type assessment struct {
-	node     Node
-	premises []analyze.Premise
+	node       Node
+	premises   []analyze.Premise
+	isOfBackup bool // and not of the current data of a server
 
 	damagedFiles []string // with pages that crash recovery does not repair
 	fault        string   // a clause from the first finding that prevents a restore

@@ -35,7 +35,7 @@ func TestRestorable(t *testing.T) {
 		how                   string
 	}{
 		{name: "intact", node: analyze.Node{Start: clean}, restorable: true, how: "starts with all its data"},
-		{name: "starts with an error", node: analyze.Node{Start: clean}, hasError: true, how: "starts, but not with all its data or not on its own"},
+		{name: "starts with an error", node: analyze.Node{Start: clean}, hasError: true, how: "cannot be restored as it is"},
 		{name: "refuses", node: analyze.Node{Start: refuses}, hasError: true, how: "does not start: bad page"},
 		{name: "needs an edit", node: analyze.Node{Start: refuses}, plan: edit, restorable: true, how: "can be restored; run analyze before any start"},
 		{name: "the edit loses entries", node: analyze.Node{Start: refuses}, plan: lossyEdit, how: "does not start: bad page"},
