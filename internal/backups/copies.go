@@ -78,6 +78,8 @@ func (f *Folder) isBackupCopy(ctx context.Context, e *pathlist.Entry) bool {
 		return f.Copies == AsBackups
 	case !isNamedHost && f.isOneOfRuns(e.Path), f.IsBesideMembers(e.In):
 		return true
+	case f.IsCheck && len(f.List.Paths) == 1 && f.IsWholeArgument(e) && f.hasDatedName(e):
+		return true
 	case !isNamedHost && f.isArchiveOfServer(ctx, e):
 		f.serverArchives = append(f.serverArchives, e)
 		return true

@@ -79,7 +79,9 @@ type Options struct {
 	Names   []string // of the nodes and backups that the command line or a plan refers to
 	Exclude []string // patterns of path.Match
 	Latest  bool     // each job is verified only back to its newest good backup
-	ForRows bool     // the command takes rows from a backup, and does not only check it
+	// IsCheck says that nothing is recovered, so the only data directory is a backup if its name has a date.
+	IsCheck bool
+	ForRows bool // the command takes rows from a backup, and does not only check it
 	// ForRestore says that it takes the whole backup, which is therefore compared with the same runs as with Latest.
 	ForRestore bool
 	// ComparedBytes is the stored size up to which all earlier runs of a job are read for that comparison.

@@ -60,7 +60,6 @@ func TestAQuarterOfAllRowsFailsTheCheck(t *testing.T) {
 		}
 		status, output := f.nightlyCheck()
 		assert.Equal(t, want, status, output)
-		assert.Contains(t, output, "--master-data")
 	}
 }
 

@@ -146,7 +146,7 @@ func TestFilesBesideTheDumps(t *testing.T) {
 		f := folder{t, t.TempDir()}
 		f.writeDump("daily", "shop", 28, 5)
 		f.write(tt.name, []byte(tt.content))
-		status, output := f.run(nil, "verify", "--latest", "--max-age", "26h", f.dir)
+		status, output := f.run(nil, "verify", "-v", "--latest", "--max-age", "26h", f.dir)
 		assert.Equal(t, tt.status, status, "%s\n%s", tt.name, output)
 		assert.Contains(t, strings.Join(strings.Fields(output), " "), tt.has, tt.name)
 

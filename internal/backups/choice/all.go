@@ -19,6 +19,7 @@ var errNoBackups = errors.New("--until applies to backups, and the paths have no
 
 // All gives every backup a verdict, and chooses the members, which get theirs from the analysis.
 func All(ctx context.Context, list *pathlist.List, r Request) (*Choice, error) {
+	r.IsCheck = true
 	c := newChooser(ctx, list, r)
 	f := c.folder
 	c.verifyAll(ctx)

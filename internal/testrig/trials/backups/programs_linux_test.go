@@ -149,6 +149,6 @@ func (h backupHost) followRepositoryAdvice() {
 		require.NotNil(h.t, pipe, output)
 
 		command := strings.NewReplacer("DIR", repository, "PATH", "/srv/all.sql", "ARCHIVE", "night").Replace(strings.Join(strings.Fields(pipe[1]), " "))
-		assert.Regexp(h.t, "^good", h.run(environment+command))
+		assert.Regexp(h.t, "^OK: ", h.run(environment+command))
 	}
 }
