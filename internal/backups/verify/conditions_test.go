@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -179,8 +180,9 @@ func TestCaveatsOfADump(t *testing.T) {
 		change(b)
 		e := &examination{Backup: b}
 		e.examineDump()
-		assert.Len(t, e.node.Caveats, min(len(want), 1))
-		assert.Contains(t, strings.Join(e.node.Caveats, ""), want)
+		notes := slices.Concat(e.node.Caveats, e.node.Details)
+		assert.Len(t, notes, min(len(want), 1))
+		assert.Contains(t, strings.Join(notes, ""), want)
 	}
 }
 
