@@ -1,6 +1,10 @@
 package report
 
-import "github.com/lastwrite/lastwrite/kit/prose"
+import (
+	"time"
+
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
 
 // The words of alarms.
 const (
@@ -16,4 +20,14 @@ type Alarm struct {
 	Text      prose.Text `json:"text"`
 	Accept    []string   `json:"accept,omitempty"`  // the lines for the file of accepted facts that end it
 	IsWarning bool       `json:"warning,omitempty"` // --fail-on error lets it pass
+}
+
+// A LogDeadline says when the next archived log is due.
+type LogDeadline struct {
+	Last  string    `json:"last"`
+	End   time.Time `json:"end"` // of that log
+	Due   time.Time `json:"due"`
+	Ahead string    `json:"ahead,omitempty"` // a backup with writes that the logs lack
+
+	Retirement []string `json:"-"` // the line that accepts their end
 }

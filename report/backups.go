@@ -83,10 +83,11 @@ type Series struct {
 	FactsFile  string   `json:"facts_file,omitempty"` // takes the lines that accept them
 	Retirement []string `json:"-"`                    // the line that accepts its end
 
-	Schedule string    `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
-	Limit    string    `json:"limit,omitempty" redact:"keep"`    // the allowed age of its newest backup, such as "26h"
-	Due      time.Time `json:"due,omitzero"`                     // after this time, the next backup is overdue
-	Periods  []Period  `json:"periods,omitempty"`                // the oldest first
+	Schedule string       `json:"schedule,omitempty" redact:"keep"` // as the times of its runs show it, such as "daily"
+	Limit    string       `json:"limit,omitempty" redact:"keep"`    // the allowed age of its newest backup, such as "26h"
+	Due      time.Time    `json:"due,omitzero"`                     // after this time, the next backup is overdue
+	Logs     *LogDeadline `json:"logs,omitempty"`                   // of its server, in the series with the newest backup
+	Periods  []Period     `json:"periods,omitempty"`                // the oldest first
 
 	// Encrypted is the time of its newest file, if only the age and the size of that can be seen.
 	Encrypted time.Time `json:"encrypted,omitempty,omitzero"`

@@ -24,7 +24,7 @@ var periods = map[string]time.Duration{"weekly": schedule.Week, "monthly": sched
 // PeriodLength takes a result of Series.Period.
 func PeriodLength(period string) time.Duration { return periods[period] }
 
-// FindLateJobs sets the deadline of each series, and raises the alarms about freshness that need no clock.
+// FindLateJobs sets the deadlines of each series, and raises the alarms about freshness that need no clock.
 func (f *Folder) FindLateJobs(ctx context.Context) {
 	if f.Target.IsSet() {
 		return
@@ -43,7 +43,7 @@ func (f *Folder) FindLateJobs(ctx context.Context) {
 
 	f.FindStandstills(ctx)
 	f.findDiedRuns()
-	f.findStoppedArchiving(ctx)
+	f.findLogDeadlines(ctx)
 }
 
 func (f *Folder) deadlineOf(s *Series) (d Deadline) {
@@ -69,7 +69,9 @@ func (f *Folder) deadlineOf(s *Series) (d Deadline) {
 		d.Limit = max(schedule.DefaultLimit, periods[s.Period()]+day, f.MaxAge)
 	}
 
-	d.Due = last.Time.Latest().Add(d.Limit) // it has to be late in every zone
+	// It has to be late in every zone that it may have. Of several copies, the first may show its zone.
+	copies := lists.Where(s.Backups, func(b *Backup) bool { return b.Time.Reading.Equal(last.Time.Reading) })
+	d.Due = slices.MinFunc(lists.Map(copies, func(b *Backup) time.Time { return b.Time.Latest() }), time.Time.Compare).Add(d.Limit)
 	return d
 }
 

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -25,6 +26,16 @@ type jobRun struct {
 }
 
 func (r *jobRun) undatedPath() string { return withoutRun(r.path) + dumpSuffix(r.entry) }
+
+func (r *jobRun) ownTime() time.Time { return r.time.Estimate() }
+
+// storedTime differs from ownTime for the copies of an old dump.
+func (r *jobRun) storedTime() time.Time {
+	if r.backup == nil {
+		return r.ownTime()
+	}
+	return cmp.Or(r.backup.listedTime, r.time).Estimate()
+}
 
 var digits = regexp.MustCompile(`\d+`)
 
@@ -54,7 +65,8 @@ func (f *Folder) assignJobs(all []*jobRun) {
 		} else { // a run that failed or was not opened may have any content
 			named = lists.Where(named, func(r *namedRun) bool { return r.backup != nil && (r.backup.IsGood() || r.backup.IsSealed()) })
 		}
-		joinRotations(named)
+		joinRotations(named, (*jobRun).ownTime)
+		joinRotations(named, (*jobRun).storedTime)
 
 		for _, r := range same {
 			r.job = content + "\x00" + r.job

@@ -27,7 +27,8 @@ var numberedServer = regexp.MustCompile(`^((db|web|app|` + serverWords + `)?\d+|
 // A slotRun is a run, and the word of its name that may be a slot.
 type slotRun struct {
 	*namedRun
-	at int
+	at   int
+	when time.Time
 }
 
 func (r slotRun) slot() string { return r.words[r.at] }
@@ -35,13 +36,14 @@ func (r slotRun) slot() string { return r.words[r.at] }
 func (r slotRun) stem() string { return r.key(slices.Concat(r.words[:r.at], r.words[r.at+1:])) }
 
 // joinRotations gives the runs of each rotation the job of their name without the slot.
-func joinRotations(oldestFirst []*namedRun) {
+func joinRotations(all []*namedRun, timeOf func(*jobRun) time.Time) {
 	var candidates []slotRun
-	for _, r := range oldestFirst {
+	for _, r := range all {
 		for at := range r.words {
-			candidates = append(candidates, slotRun{r, at})
+			candidates = append(candidates, slotRun{r, at, timeOf(r.jobRun)})
 		}
 	}
+	slices.SortStableFunc(candidates, func(a, b slotRun) int { return a.when.Compare(b.when) })
 
 	// A job may fill a daily and a monthly slot in one night.
 	groups := groupBy(candidates, func(r slotRun) string { return r.stem() + "\x00" + scheduleOf(r.entry) })
@@ -61,7 +63,7 @@ func isRotation(oldestFirst []slotRun) bool {
 	}
 
 	turns := turnsOf(oldestFirst)
-	interval := schedule.New(lists.Map(turns, func(r slotRun) time.Time { return r.time.Estimate() })).Interval()
+	interval := schedule.New(lists.Map(turns, func(r slotRun) time.Time { return r.when })).Interval()
 	if interval == 0 || areOfSeveralServers(turns) {
 		return false
 	}
@@ -86,7 +88,7 @@ func turnsOf(oldestFirst []slotRun) (turns []slotRun) {
 		}
 
 		last := turns[len(turns)-1]
-		switch since := r.time.Estimate().Sub(last.time.Estimate()); {
+		switch since := r.when.Sub(last.when); {
 		case r.slot() != last.slot() && since < oneNight:
 			return nil
 		case r.slot() != last.slot(), since > schedule.Week-schedule.Drift:

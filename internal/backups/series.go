@@ -26,7 +26,9 @@ type Series struct {
 	Periods []Period
 	Changes Changes
 
-	Deadline Deadline // see FindLateJobs
+	// FindLateJobs sets these.
+	Deadline    Deadline
+	LogDeadline *LogDeadline // nil if no archived log is expected
 
 	// Successor is a job of the same server that renews its databases in its place, nil if none is known.
 	Successor *Series

@@ -1,9 +1,7 @@
 package backups
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -11,11 +9,18 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/report"
 )
 
-// findStoppedArchiving judges the archived logs as a job. Only the backups can tell its end from an idle server.
-func (f *Folder) findStoppedArchiving(ctx context.Context) {
+// A LogDeadline says when the archived logs of a server need their next file.
+type LogDeadline struct {
+	Last       *logs.Log
+	End, Due   time.Time
+	Ahead      *Backup // the newest backup, if it has writes that they lack
+	Retirement accepted.Fact
+}
+
+// findLogDeadlines treats the archived logs of each server as a job. The series of its newest backup gets the deadline.
+func (f *Folder) findLogDeadlines(ctx context.Context) {
 	runs := lists.Map(f.sequences(ctx), (*logs.Sequence).LastRun)
 	slices.SortStableFunc(runs, func(a, b logs.Run) int { return b.Last().Created.Compare(a.Last().Created) })
 
@@ -31,47 +36,58 @@ func (f *Folder) findStoppedArchiving(ctx context.Context) {
 
 		if len(witnesses) > 0 && !r.IsLive() {
 			slices.SortFunc(witnesses, func(a, b *Backup) int { return Compare(b, a) })
-			f.judgeArchiving(ctx, r, witnesses)
+			witnesses[0].Series.LogDeadline = f.deadlineOfLogs(ctx, r, witnesses)
 		}
 	}
 }
 
-// judgeArchiving warns if the logs lack writes that a backup had a whole interval before the newest.
-func (f *Folder) judgeArchiving(ctx context.Context, r logs.Run, newestFirst []*Backup) {
-	ahead := backupsAhead(ctx, r, newestFirst)
-	if len(ahead) == 0 {
-		return
+// deadlineOfLogs returns nil if an idle server explains the end of a run.
+func (f *Folder) deadlineOfLogs(ctx context.Context, r logs.Run, newestFirst []*Backup) *LogDeadline {
+	last, facts := r.Last(), f.Accepted(newestFirst[0])
+	d := &LogDeadline{Last: last, End: r.LastEvent(ctx), Retirement: accepted.Fact{Verb: accepted.Retired, Name: last.Series(), Time: last.Created}}
+	if facts.Has(d.Retirement) || newestFirst[0].offset().Series() != last.Series() {
+		return nil
 	}
 
-	newest, last, ended := ahead[0], r.Last(), r.LastEvent(ctx)
-	facts := f.Accepted(newest)
-	retirement := accepted.Fact{Verb: accepted.Retired, Name: last.Series(), Time: last.Created}
-	interval := schedule.New(lists.Map(r, func(l *logs.Log) time.Time { return l.Created })).Interval()
+	// Logs that begin every hour may be copied only at night.
+	limit := schedule.Allowing(day)
+	begun := schedule.New(lists.Map(r, func(l *logs.Log) time.Time { return l.Created }))
+	isRegular := begun.Interval() > 0 && len(begun) > 2
+	if stated := facts.Interval(last.Series()); stated > 0 {
+		limit = schedule.Allowing(stated)
+	} else if isRegular {
+		limit = max(limit, begun.Limit(d.End))
+	}
 
 	// Most jobs copy only closed logs, and one that ends at a size may stay open for months.
-	if interval == 0 {
+	ahead := backupsAhead(ctx, r, newestFirst)
+	if !isRegular {
 		ahead = lists.Where(ahead, func(b *Backup) bool { return r.LacksClosedLog(b.offset()) })
 	}
-	if len(ahead) == 0 || facts.Has(retirement) {
-		return
+
+	// The logs were complete when they were copied, and at each backup that they cover.
+	complete := laterOf(d.End, last.Modified)
+	switch {
+	case isRegular && hasEmptyLog(r): // its job does not rest when the server does
+	case len(ahead) == 0:
+		return nil
+	case !isRegular:
+		complete = ahead[len(ahead)-1].Time.Latest()
+	case len(ahead) < len(newestFirst):
+		complete = laterOf(complete, newestFirst[len(ahead)].Time.Latest())
 	}
 
-	// If few backups are kept, none may be old enough. The logs were complete at their end, or at the last backup that they cover.
-	complete := ended
-	if len(ahead) < len(newestFirst) {
-		complete = laterOf(complete, newestFirst[len(ahead)].Time.Estimate())
+	if len(ahead) > 0 {
+		d.Ahead = ahead[0]
 	}
+	d.Due = complete.Add(limit)
+	return d
+}
 
-	interval = max(cmp.Or(facts.Interval(last.Series()), interval), day)
-	isLate := newest.since(ahead[len(ahead)-1]) > interval-schedule.Drift
-	if !isLate && newest.Time.Estimate().Sub(complete) <= max(schedule.DefaultLimit, schedule.Allowing(interval)) {
-		return
-	}
-
-	text := fmt.Sprintf("the archived logs end at %s with %s, but %s is at %s; check the job that copies them",
-		logs.Clock(ended), last.Name, newest.Name, logs.DescribePosition(newest.Position))
-	newest.Series.Changes.warn(report.Late, text, retirement)
-	f.Unused = slices.DeleteFunc(f.Unused, func(u UnusedLogs) bool { return slices.Contains(r, u.last) })
+// hasEmptyLog leaves out the first log, with which a server may only have started, and the last, which may have been open.
+func hasEmptyLog(r logs.Run) bool {
+	inner := logs.Run(lists.Where(r, func(l *logs.Log) bool { return l.Name != r[0].Name && l.Name != r.Last().Name }))
+	return len(inner.Written()) < len(inner)
 }
 
 // backupsAhead returns the latest backups as far as each has writes after the end of a run. One that has none ends the list, so the

@@ -85,7 +85,6 @@ func (o *verifyOptions) checkAges(v *verify.Result, a *invocation.Analysis, now 
 	}
 	if maxBackupAge > 0 {
 		v.RequireBackupAge(maxBackupAge, now)
-		return
 	}
 
 	// A bundle shows a folder as it was, and no job adds to it. A clock that is behind the files would hide a stopped job.
@@ -95,13 +94,14 @@ func (o *verifyOptions) checkAges(v *verify.Result, a *invocation.Analysis, now 
 	}
 
 	// The user has said how far the folder may be behind the clock, so the schedule is compared only with its newer files.
-	if maxAge > 0 && v.End().Before(now) {
+	if max(maxAge, maxBackupAge) > 0 && v.End().Before(now) {
 		now = v.End()
 	}
 
-	if o.Until == "" {
+	if maxBackupAge == 0 {
 		v.WarnOfLateJobs(now)
 	}
+	v.WarnOfLateLogs(now)
 }
 
 // describeSchedule states the rule by which the age of a job is judged.

@@ -147,9 +147,21 @@ func (r *Result) WarnOfLateJobs(now time.Time) {
 	}
 }
 
+// WarnOfLateLogs compares the deadlines of the archived logs with the clock.
+func (r *Result) WarnOfLateLogs(now time.Time) {
+	for i := 0; r.Backups != nil && i < len(r.Backups.Series); i++ {
+		s := &r.Backups.Series[i]
+		if l := s.Logs; l != nil && now.After(l.Due) && !s.IsRetired {
+			text := fmt.Sprintf("the archived logs ended %s ago with %s%s; check the job that copies them",
+				age(now.Sub(l.End)), l.Last, prose.If(l.Ahead != "", ", but %s has later writes", l.Ahead))
+			r.raise(s, report.Alarm{Word: report.Late, Text: text, Accept: l.Retirement, IsWarning: true})
+		}
+	}
+}
+
 func (r *Result) describeDelay(s *report.Series, since string) string {
 	subject := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup"
-	return subject + " is " + since + " old, but " + prose.Either(s.Schedule != "", "its job ran "+s.Schedule, "a job without a schedule has "+s.Limit)
+	return subject + " is " + since + " old, but " + prose.Either(s.Schedule != "", "its job ran "+s.Schedule, "without a schedule the limit is "+s.Limit)
 }
 
 // adviseOnDelay tells a job that has stopped while other files arrived from a folder that may only be an old copy.

@@ -16,6 +16,7 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 	d.IsRetired, d.IsDropped = f.IsRetired(s), s.IsDropped
 	d.Retirement = []string{s.Retirement().String()}
 	d.Schedule, d.Due = describeInterval(s.Deadline.Interval), s.Deadline.Due
+	d.Logs = describeLogDeadline(s.LogDeadline)
 	if s.Deadline.Limit > 0 {
 		d.Limit = age(s.Deadline.Limit)
 	}
@@ -55,6 +56,18 @@ func lockWarnings(ctx context.Context, p *backups.Point) []report.Alarm {
 		return nil
 	}
 	return []report.Alarm{{Word: report.Doubt, Text: p.Backup.Name + ": " + p.Backup.LockFault(ctx), IsWarning: true}}
+}
+
+func describeLogDeadline(l *backups.LogDeadline) *report.LogDeadline {
+	if l == nil {
+		return nil
+	}
+
+	d := &report.LogDeadline{Last: l.Last.Name, End: l.End, Due: l.Due, Retirement: []string{l.Retirement.String()}}
+	if l.Ahead != nil {
+		d.Ahead = l.Ahead.Name
+	}
+	return d
 }
 
 func describePeriod(p backups.Period) report.Period {
