@@ -21,7 +21,8 @@ func (f *Folder) findMissingDumps() {
 
 		current := slices.MaxFunc(repeated, func(a, b *Series) int { return Compare(a.Backups[0], b.Backups[0]) })
 		for _, s := range siblings {
-			isCovered := s.IsExtra() || s.Successor != nil || f.IsRetired(s)
+			// What lies in the archive of a run was made by its job, whatever other dumps have.
+			isCovered := (s.IsExtra() || s.Successor != nil) && f.archiveOfRun(s.Backups[0]) == nil || f.IsRetired(s)
 			if !isCovered && f.isAfterBaseline(s.Backups[0]) && f.hasMissedARunOf(s, current.Backups) {
 				f.reportMissingDump(s, current.Backups[0])
 			}

@@ -56,8 +56,8 @@ func TestVerifyEveryNight(t *testing.T) {
 	}{
 		"healthy":            {func(folder) {}, 0, "1 table, 50 rows"},
 		"stale database":     {func(f folder) { f.writeDump("daily", "crm", 23, 5) }, 1, "crm.sql: the newest restorable point is"},
-		"stale for weeks":    {func(f folder) { f.writeDump("daily", "crm", 2, 5) }, 1, "--exclude"},
-		"stale server":       {func(f folder) { f.writeDump("db2/daily", "crm", 2, 5) }, 1, "--exclude"},
+		"stale for weeks":    {func(f folder) { f.writeDump("daily", "crm", 2, 5) }, 1, "retired crm.sql 2026-12-02T02:00"},
+		"stale server":       {func(f folder) { f.writeDump("db2/daily", "crm", 2, 5) }, 1, "retired db2-crm.sql"},
 		"monthly extra":      {func(f folder) { f.writeDump("monthly", "mysql", 20, 5) }, 0, "mysql.sql"},
 		"only a monthly one": {func(f folder) { f.remove("daily"); f.writeDump("monthly", "shop", 20, 5) }, 1, "--max-age"},
 		"from the future":    {func(f folder) { f.writeDump("daily", "shop", 31, 50) }, 1, "future"},
