@@ -2,10 +2,12 @@ package backups
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 const day = schedule.Day
@@ -51,13 +53,21 @@ func (f *Folder) findReplacedJobs(ctx context.Context) {
 	for _, s := range lists.Where(f.Series, func(s *Series) bool { return s.isJob() && s.Point != nil }) {
 		own := s.Point.Backup
 		s.Successor = index.coverOf(s, func(other *Backup) bool {
-			isLater := other.since(own) > 0 && len(other.lackedTables(own)) == 0
+			isLater := other.since(own) > 0 && other.hasItsShareOf(own)
 			return isLater && (s.isContinuedBy(other.Series) || f.isReplacedBy(ctx, s, other))
 		})
 
 		isFaster := func(other *Backup) bool { return other.Series.isJob() && other.Series.rhythm < s.rhythm }
 		s.hasFasterJob = index.coverOf(s, isFaster) != nil
 	}
+}
+
+// hasItsShareOf reports whether a backup has all tables of another one in its own databases. Other jobs may have the rest.
+func (b *Backup) hasItsShareOf(other *Backup) bool {
+	own, others := b.databases(), other.databases()
+	return !slices.ContainsFunc(b.lackedTables(other), func(table sqldump.TableName) bool {
+		return slices.Contains(own, table.Database) || !slices.Contains(others, table.Database) && !sqldump.IsSystemDatabase(table.Database)
+	})
 }
 
 // isReplacedBy takes the newest good backup of another series. Of two jobs that ran side by side, neither excuses the other.
@@ -70,14 +80,13 @@ func (f *Folder) isReplacedBy(ctx context.Context, s *Series, other *Backup) boo
 
 	// Servers that are all called localhost have the same databases, so each case needs evidence.
 	hasItsRows := kinshipByRows(own, other) == sameServer && !other.contradicts(own)
-	isSameHour := hoursApart(own, other) < minInterval
-	switch first := job.Backups[len(job.Backups)-1]; {
-	case first.since(own) > -minInterval: // it began when the other ended
-		return hasItsRows && !areTwins(own, other) || f.areOfOneServer(ctx, s.Point, job.Point)
-	case job.rhythm < s.rhythm: // the retention keeps some of its runs under another name
-		return hasItsRows && isSameHour && haveSameForm(own, other)
+	if first := job.Backups[len(job.Backups)-1]; first.since(own) > -minInterval { // it began when the other ended
+		isSplit := own.head.Database != other.head.Database && !areNamedApart(own, other) // into one dump for each database
+		return hasItsRows && (isSplit || !areTwins(own, other)) || f.areOfOneServer(ctx, s.Point, job.Point)
 	}
-	return hasItsRows && !isSameHour && len(s.Backups) <= mostRunsByHand && len(job.Backups) > len(s.Backups)
+
+	isBrief := s.rhythm <= day && len(s.Backups) <= mostRunsByHand && len(job.Backups) > len(s.Backups)
+	return isBrief && hasItsRows && hoursApart(own, other) >= minInterval
 }
 
 // isContinuedBy reports whether another series begins exactly where the next run was due, as after a job is renamed, or its older

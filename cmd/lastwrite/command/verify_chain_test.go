@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -366,4 +367,24 @@ func TestRenamedSystemTablespaceIsNotMissing(t *testing.T) {
 	f.remove("full/system1")
 	status, output = f.run(nil, "verify", f.path("full"))
 	assert.Equal(t, invocation.ExitFindings, status, output)
+}
+
+func TestIncrementsMayOutliveTheirBase(t *testing.T) {
+	fixtures.FullTier(t)
+	f := unpackFolder(t)
+	f.remove("binlogs", "inc1")
+	status, output := f.run(nil, "verify", "--as-of", "end", f.dir)
+	require.Equal(t, 1, status, "a link after the oldest full backup is missing\n%s", output)
+
+	stamp := regexp.MustCompile(`_time = \d{4}-\d\d-\d\d`)
+	f.write("inc2/xtrabackup_info", stamp.ReplaceAll(f.read("inc2/xtrabackup_info"), []byte("_time = 2026-11-01")))
+	old := time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC)
+	files, err := filepath.Glob(f.path("inc2/*"))
+	require.NoError(t, err)
+	for _, name := range files {
+		require.NoError(t, os.Chtimes(name, old, old))
+	}
+
+	status, output = f.run(nil, "verify", "--as-of", "end", f.dir)
+	assert.Zero(t, status, output)
 }

@@ -98,7 +98,6 @@ func TestWhichSeriesNeedNoFurtherBackup(t *testing.T) {
 		"three dumps by hand":        {func(f testFolder) { f.writeDumps("manual/shop-2006-01-02.sql", "shop", 9, 16, 17, 18) }, 0},
 		"a second job that has died": {func(f testFolder) { f.writeDumps("noon/shop-2006-01-02.sql", "shop", 9, 14, 15, 16, 17, 18) }, 1},
 		"another server":             {func(f testFolder) { f.writeDumps("west/shop-2006-01-02.sql", "shop", 0, 16, 17, 18) }, 1},
-		"weeks under another name":   {func(f testFolder) { f.writeDumps("wochen/shop-2006-01-02.sql", "shop", 0, -6, 1, 8) }, 0},
 	} {
 		f := testFolder{t, t.TempDir()}
 		f.writeDumps("east/shop-2006-01-02.sql", "shop", 0, 14, 15, 16, 17, 18, 19, 20)
