@@ -58,7 +58,8 @@ func TestShapes(t *testing.T) {
 func TestCatalogOfFiles(t *testing.T) {
 	var all Catalog
 	all.Include(read(t, []byte("CREATE TABLE `a` (`id` int REFERENCES `b` (`id`));\n")).Catalog, TableName{"shop", "a"})
-	triggers := "CREATE TRIGGER t AFTER INSERT ON a FOR EACH ROW BEGIN\nINSERT INTO b VALUES (1); \nEND;\nCREATE TRIGGER s AFTER DELETE ON a FOR EACH ROW DO 1;\n"
+	triggers := "CREATE TRIGGER t AFTER INSERT ON a FOR EACH ROW BEGIN\nINSERT INTO b VALUES (1); \nEND;\n" +
+		"CREATE TRIGGER s AFTER DELETE ON a FOR EACH ROW DO 1;\n"
 	all.Include(read(t, []byte(triggers)).Catalog, TableName{"shop", "a"})
 	all.Sort()
 
