@@ -22,6 +22,11 @@ var errPrepare = errors.New("--prepare failed")
 
 // restore unpacks and prepares a chain, starts a server on it, checks every table, and compares the checksums.
 func restore(t *testing.T, kept []string, f form, want state) error {
+	return restoreAndAsk(t, kept, f, func(db *sql.DB) error { return inspect(db, want) })
+}
+
+// restoreAndAsk unpacks and prepares a chain, and returns what ask says about a server on it.
+func restoreAndAsk(t *testing.T, kept []string, f form, ask func(*sql.DB) error) error {
 	work := scratch(t)
 	defer os.RemoveAll(work)
 	data := work + "/0"
@@ -61,7 +66,7 @@ func restore(t *testing.T, kept []string, f form, want state) error {
 		_ = server.Process.Kill() // it may have crashed
 		<-ended
 	}()
-	return inspect(db, want)
+	return ask(db)
 }
 
 // inspect checks the tables of the application and of the server, and compares the former with the source.
