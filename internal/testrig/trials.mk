@@ -40,6 +40,7 @@ trial.dump-crashes = $(in_root) ./internal/rows/dump -run 'TestCrashes|TestDiffT
 trial.second-restore = $(rig)/trials/backups -run TestSecondRestore -second-restore
 trial.names = $(rig)/trials/backups -run HostileNames -names 30
 trial.packed = $(rig)/trials/backups -run PackedEvents -names 8
+trial.sites = $(rig)/trials/backups -run TestAgeingSites -sites 8
 trial.backups = $(in_root) $(rig)/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs)
 
 # differential.md

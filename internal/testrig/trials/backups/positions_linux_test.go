@@ -26,7 +26,7 @@ var (
 	positionRounds = flag.Int("positions", 0, "number of backups for each way to lock, or not to lock, the copied server")
 	onlyJobs       = flag.String("jobs", "", "take only the backups whose names match this expression")
 	controlProgram = flag.String("control", "", "another build of lastwrite, whose results are only logged")
-	testedProgram  = flag.String("program", "", "the build of lastwrite that TestPositions, TestRefusedDumps and the trials of names run (default: that of this tree)")
+	testedProgram  = flag.String("program", "", "the build of lastwrite that TestPositions, TestRefusedDumps and the trials of sites and names run (default: that of this tree)")
 )
 
 // A lockJob is one way to take a backup under load.

@@ -52,6 +52,8 @@ type artifact struct {
 
 func (a artifact) label() string { return cmp.Or(a.database, "all") }
 
+func (a artifact) hasShop() bool { return a.database == "" || a.database == "shop" }
+
 // A storedFile is an artifact in a folder, or a text beside them.
 type storedFile struct {
 	artifact
@@ -231,7 +233,6 @@ func (f *siteFolder) backUp(night int) (made []storedFile) {
 }
 
 func (f *siteFolder) afflict(file *storedFile) {
-	hasShop := file.database == "" || file.database == "shop"
 	switch f.cause {
 	case hiddenTriggers, lostRoutines, lostEvents, narrowCharset:
 		file.cause = f.cause
@@ -240,11 +241,11 @@ func (f *siteFolder) afflict(file *storedFile) {
 			file.cause, file.victim = f.cause, f.victim
 		}
 	case hiddenTable, ignoredTable:
-		if hasShop {
+		if file.hasShop() {
 			file.cause, file.victim = f.cause, f.victim
 		}
 	case killedDump, truncatedFile, damagedFile, decodedBinary, missingIncrement:
-		if hasShop && (f.cause != missingIncrement || file.night == f.since) {
+		if file.hasShop() && (f.cause != missingIncrement || file.night == f.since) {
 			file.damage = f.cause
 		}
 	}
@@ -345,7 +346,8 @@ func (f *siteFolder) damageDirectory(file storedFile, dir string) {
 
 	if file.damage == truncatedFile {
 		content = content[:offset]
-	} else {
+	}
+	for ; offset < len(content); offset += 16384 { // the server does not read every page
 		copy(content[offset:], bytes.Repeat([]byte{0x55}, 512))
 	}
 	require.NoError(f.site.t, os.Remove(name))

@@ -4,7 +4,6 @@ package backups
 
 import (
 	"cmp"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"maps"
@@ -12,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -30,10 +30,7 @@ var (
 	sitesDir  = flag.String("sites-dir", "", "leave the folders of the sites in this directory, with their truth in truth.tsv")
 )
 
-const (
-	zoneOfSites  = "Europe/Berlin"
-	acceptedFile = "lastwrite-accepted.txt"
-)
+const zoneOfSites = "Europe/Berlin"
 
 // A siteTrial counts the answers of the check.
 type siteTrial struct {
@@ -122,6 +119,7 @@ func (c *siteTrial) judge(f *siteFolder, root string) {
 	}
 
 	status, screen := f.verify(c.program, root)
+	c.compareChoice(f, root, status)
 	if (status == 0) == (harm == nil) {
 		return
 	}
@@ -159,79 +157,44 @@ func (c *siteTrial) record(f *siteFolder, root, kind, why string) {
 	require.NoError(f.site.t, err)
 }
 
-// verify runs the check as a user does. Its screen is the standard output.
+// verify runs the check as a user does.
 func (f *siteFolder) verify(program, root string, more ...string) (status int, screen string) {
-	check := exec.CommandContext(f.site.t.Context(), program, append([]string{"verify", root, "--as-of", f.checkedAt.Format(time.RFC3339)}, more...)...)
-	check.Env = append(os.Environ(), "TZ="+zoneOfSites)
-	out, err := check.Output()
-	require.NotNil(f.site.t, check.ProcessState, "%v", err)
-	return check.ProcessState.ExitCode(), string(out)
+	status, screen, _ = f.site.execute(program, append([]string{"verify", root, "--as-of", f.checkedAt.Format(time.RFC3339)}, more...)...)
+	return status, screen
 }
 
-// accept requires that the printed lines silence the alarms of a sound folder, and hide no later fault.
-func (c *siteTrial) accept(f *siteFolder, root, screen string) {
-	t, lines := f.site.t, f.acceptingLines(c.program, root)
-	if !assert.NotEmpty(t, lines, "%s: no line accepts the alarm\n%s", root, screen) {
-		c.counts["sound, failed, no line printed"]++
+func (s *agedSite) execute(program string, args ...string) (status int, stdout, stderr string) {
+	var complaints strings.Builder
+	cmd := exec.CommandContext(s.t.Context(), program, args...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "TZ="+zoneOfSites), &complaints
+	out, err := cmd.Output()
+	require.NotNil(s.t, cmd.ProcessState, "%v", err)
+	return cmd.ProcessState.ExitCode(), string(out), complaints.String()
+}
+
+var chosenBackup = regexp.MustCompile(`(?m)^(?:--)? *backup {3,}(\S+)`)
+
+// compareChoice requires that a restore of a folder without a fault takes the newest backup of shop. It may ask only if the check fails.
+func (c *siteTrial) compareChoice(f *siteFolder, root string, checkStatus int) {
+	if f.cause != "" {
 		return
 	}
-	for _, line := range lines {
-		assert.Contains(t, screen, line, "%s: the screen lacks a line of the JSON", root)
-	}
-	if !slices.ContainsFunc(lines, func(line string) bool { return !f.isAboutUnloggedRemoval(line) }) {
-		c.counts["sound, failed, only for an intended and unlogged drop or purge"]++
-	}
 
-	if status, after := f.verifyAccepted(c.program, root, lines); !assert.Zero(t, status, "%s with %q\n%s", root, lines, after) {
-		c.counts["sound, failed, not silenced"]++
+	args := []string{"restore", root}
+	if f.scope == eachDatabase {
+		args = []string{"dump", "--table", "shop.*", root}
+	}
+	status, stdout, stderr := f.site.execute(c.program, args...)
+	chosen := chosenBackup.FindStringSubmatch(stderr + stdout)
+	if chosen == nil {
+		c.counts["restore asks"]++
+		assert.True(f.site.t, status != 0 && checkStatus != 0, "%s: status %d, and %d of the check\n%s", args, status, checkStatus, tail(stdout+stderr))
 		return
 	}
-	c.counts["sound, failed, silenced"]++
 
-	for i, later := range f.later {
-		laterRoot := fmt.Sprintf("%s-later-%d", root, i)
-		later.write(laterRoot)
-		if later.harm(laterRoot) == nil {
-			c.counts["later faults, harmless"]++
-			continue
-		}
-
-		c.counts["later faults"]++
-		if status, after := later.verifyAccepted(c.program, laterRoot, lines); !assert.NotZero(t, status, "%s: %q hides: %s\n%s", laterRoot, lines, later.cause, after) {
-			c.counts["later faults, hidden"]++
-		}
-	}
-}
-
-// acceptingLines reads the documented keys, so that the trial also runs other builds.
-func (f *siteFolder) acceptingLines(program, root string) (lines []string) {
-	var result struct {
-		Backups struct {
-			Series []struct {
-				Alarms []struct {
-					Accept []string `json:"accept"`
-				} `json:"alarms"`
-			} `json:"series"`
-		} `json:"backups"`
-	}
-	_, out := f.verify(program, root, "-o", "json")
-	require.NoError(f.site.t, json.Unmarshal([]byte(out), &result), out)
-
-	for _, series := range result.Backups.Series {
-		for _, alarm := range series.Alarms {
-			lines = append(lines, alarm.Accept...)
-		}
-	}
-	return lines
-}
-
-func (f *siteFolder) verifyAccepted(program, root string, lines []string) (status int, screen string) {
-	name := filepath.Join(root, acceptedFile)
-	f.site.writeDated(name, []byte(strings.Join(lines, "\n")+"\n"), f.last)
-	defer os.Remove(name)
-	return f.verify(program, root)
-}
-
-func (f *siteFolder) isAboutUnloggedRemoval(line string) bool {
-	return slices.ContainsFunc(f.unloggedRemovals(), func(name string) bool { return strings.Contains(line, name) })
+	c.counts["restore chooses"]++
+	due := f.lastRun(f.last)
+	newest := f.namesWhere(func(file storedFile) bool { return file.isBackup() && file.night == due && file.hasShop() })
+	isChosen := func(name string) bool { return strings.HasPrefix(name, chosen[1]) }
+	assert.True(f.site.t, slices.ContainsFunc(newest, isChosen), "%s takes %s instead of %s", args, chosen[1], newest)
 }
