@@ -51,6 +51,22 @@ func (c *siteTrial) accept(f *siteFolder, root, screen string) {
 	}
 }
 
+// failsByChance reports whether a faulty folder passes with the lines that are printed for the same folder without the fault.
+func (c *siteTrial) failsByChance(f *siteFolder, root string) bool {
+	if f.twin == nil {
+		return false
+	}
+	f.twin.write(root + "-twin")
+	defer os.RemoveAll(root + "-twin")
+
+	lines := f.twin.acceptingLines(c.program, root+"-twin")
+	if len(lines) == 0 {
+		return false
+	}
+	status, _ := f.verifyAccepted(c.program, root, lines)
+	return status == 0
+}
+
 // acceptingLines reads the documented keys, so that the trial also runs other builds.
 func (f *siteFolder) acceptingLines(program, root string) (lines []string) {
 	var result struct {

@@ -80,6 +80,7 @@ type siteFolder struct {
 
 	files map[string]storedFile
 	later []*siteFolder // the same folder after further nights, each with a fault
+	twin  *siteFolder   // the same folder without its fault
 }
 
 func drawSiteFolder(random *rand.Rand, s *agedSite, r rotation, isFaulty bool) *siteFolder {
@@ -98,11 +99,16 @@ func drawSiteFolder(random *rand.Rand, s *agedSite, r rotation, isFaulty bool) *
 		f.last = earliest + random.IntN(nightsOfSite-earliest)
 		f.drawFault(random)
 	}
-	f.age(random)
+	f.drawCheck(random)
+	f.age()
 
 	if !isFaulty {
 		f.planLaterFaults(random)
+		return f
 	}
+	f.twin = new(*f)
+	f.twin.cause = ""
+	f.twin.age()
 	return f
 }
 
@@ -186,14 +192,19 @@ func (f *siteFolder) planLaterFaults(random *rand.Rand) {
 			later.last++
 		}
 		later.since = later.last
-		later.age(random)
+		later.drawCheck(random)
+		later.age()
 		f.later = append(f.later, &later)
 	}
 }
 
-// age runs the jobs of all nights. Most checks run in the morning, and all at least two hours after the job.
-func (f *siteFolder) age(random *rand.Rand) {
+// drawCheck selects its time. Most checks run in the morning, and all more than two hours after the job, as the manual asks.
+func (f *siteFolder) drawCheck(random *rand.Rand) {
 	f.checkedAt = f.site.at(f.last, f.site.hour+oneOf(random, 3, 3, 4, 5, 6, 9, 16)).Add(30 * time.Minute)
+}
+
+// age runs the jobs of all nights.
+func (f *siteFolder) age() {
 	f.files = map[string]storedFile{}
 
 	for night := range f.last + 1 {

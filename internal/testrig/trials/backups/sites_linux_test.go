@@ -120,9 +120,14 @@ func (c *siteTrial) judge(f *siteFolder, root string) {
 
 	status, screen := f.verify(c.program, root)
 	c.compareChoice(f, root, status)
+	if status != 0 && harm != nil && c.failsByChance(f, root) {
+		c.counts["faulty, failed only by a false alarm"]++
+		c.counts["faulty, failed only by a false alarm: "+why]++
+	}
 	if (status == 0) == (harm == nil) {
 		return
 	}
+
 	c.counts[wrong]++
 	c.counts[wrong+": "+why]++
 	t.Logf("%s at %s is %s: %s, %v\n%s", root, f.checkedAt.Format(time.RFC3339), wrong, why, harm, screen[:min(len(screen), 700)])

@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"cmp"
 	"database/sql"
 	"fmt"
 	"os"
@@ -79,11 +80,11 @@ func (s *agedSite) live(planned []*siteFolder) {
 	s.server.options = append(s.server.options, "--skip-log-bin")
 }
 
-// neededArtifacts lists those of each night. A chain has no gaps, also where a folder has one.
+// neededArtifacts lists those of each night.
 func neededArtifacts(planned []*siteFolder) map[int][]artifact {
 	needed := map[int][]artifact{}
 	for _, f := range planned {
-		for _, version := range append([]*siteFolder{f}, f.later...) {
+		for _, version := range append([]*siteFolder{f, cmp.Or(f.twin, f)}, f.later...) {
 			for _, file := range version.files {
 				if file.text == "" && !slices.Contains(needed[file.night], file.artifact) {
 					needed[file.night] = append(needed[file.night], file.artifact)
