@@ -45,7 +45,8 @@ func (c *siteTrial) accept(f *siteFolder, root, screen string) {
 		}
 
 		c.counts["later faults"]++
-		if status, after := later.verifyAccepted(c.program, laterRoot, lines); !assert.NotZero(t, status, "%s: %q hides: %s\n%s", laterRoot, lines, later.cause, after) {
+		status, after := later.verifyAccepted(c.program, laterRoot, lines)
+		if !assert.NotZero(t, status, "%s: %q hides: %s\n%s", laterRoot, lines, later.cause, after) {
 			c.counts["later faults, hidden"]++
 		}
 	}

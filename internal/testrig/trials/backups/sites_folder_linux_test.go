@@ -118,7 +118,10 @@ func (f *siteFolder) causes() []cause {
 		return []cause{deadJob, missingIncrement, truncatedFile, damagedFile}
 	}
 
-	all := []cause{deadJob, deadJob, copiedDump, killedDump, truncatedFile, damagedFile, hiddenDatabase, hiddenTable, hiddenTriggers, narrowCharset, decodedBinary}
+	all := []cause{
+		deadJob, deadJob, copiedDump, killedDump, truncatedFile, damagedFile,
+		hiddenDatabase, hiddenTable, hiddenTriggers, narrowCharset, decodedBinary,
+	}
 	if f.scope == eachDatabase { // a dump of the database mysql also has the routines and events
 		all = append(all, oneDeadJob, lostRoutines, lostEvents)
 	}

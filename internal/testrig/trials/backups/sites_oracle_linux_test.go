@@ -124,8 +124,10 @@ func (s *agedSite) emptyServer() {
 	}
 
 	// A broken load can end between the DROP and the CREATE of a system table.
-	s.server.run(s.t, `CREATE DATABASE IF NOT EXISTS sys; CREATE TABLE IF NOT EXISTS sys.proc LIKE mysql.proc; CREATE TABLE IF NOT EXISTS sys.event LIKE mysql.event;
-		CREATE TABLE IF NOT EXISTS mysql.proc LIKE sys.proc; CREATE TABLE IF NOT EXISTS mysql.event LIKE sys.event; DELETE FROM mysql.proc; DELETE FROM mysql.event`)
+	s.server.run(s.t, `CREATE DATABASE IF NOT EXISTS sys;
+		CREATE TABLE IF NOT EXISTS sys.proc LIKE mysql.proc; CREATE TABLE IF NOT EXISTS sys.event LIKE mysql.event;
+		CREATE TABLE IF NOT EXISTS mysql.proc LIKE sys.proc; CREATE TABLE IF NOT EXISTS mysql.event LIKE sys.event;
+		DELETE FROM mysql.proc; DELETE FROM mysql.event`)
 	databases, err := column(s.server.db, "SELECT schema_name FROM information_schema.schemata WHERE schema_name"+ownDatabases)
 	require.NoError(s.t, err)
 	for _, database := range databases {
