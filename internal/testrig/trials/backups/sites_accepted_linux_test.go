@@ -14,7 +14,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const acceptedFile = "lastwrite-accepted.txt"
+const (
+	acceptedFile    = "lastwrite-accepted.txt"
+	onlyForRemovals = "sound, failed, only for an intended and unlogged drop or purge"
+)
 
 // accept requires that the printed lines silence the alarms of a sound folder, and hide no later fault.
 func (c *siteTrial) accept(f *siteFolder, root, screen string) {
@@ -27,7 +30,7 @@ func (c *siteTrial) accept(f *siteFolder, root, screen string) {
 		assert.Contains(t, screen, line, "%s: the screen lacks a line of the JSON", root)
 	}
 	if !slices.ContainsFunc(lines, func(line string) bool { return !f.isAboutUnloggedRemoval(line) }) {
-		c.counts["sound, failed, only for an intended and unlogged drop or purge"]++
+		c.counts[onlyForRemovals]++
 	}
 
 	if status, after := f.verifyAccepted(c.program, root, lines); !assert.Zero(t, status, "%s with %q\n%s", root, lines, after) {
@@ -97,6 +100,8 @@ func (f *siteFolder) verifyAccepted(program, root string, lines []string) (statu
 	return f.verify(program, root)
 }
 
+// isAboutUnloggedRemoval ignores the separators of words, which the name of a job may change.
 func (f *siteFolder) isAboutUnloggedRemoval(line string) bool {
-	return slices.ContainsFunc(f.unloggedRemovals(), func(name string) bool { return strings.Contains(line, name) })
+	plain := strings.NewReplacer("_", "-").Replace
+	return slices.ContainsFunc(f.unloggedRemovals(), func(name string) bool { return strings.Contains(plain(line), plain(name)) })
 }

@@ -48,6 +48,7 @@ type removal struct {
 // A feature is a table of shop that releases change.
 type feature struct {
 	name    string
+	former  []string // its earlier names
 	columns []string // those that releases have added
 	perDay  int
 }
@@ -154,7 +155,7 @@ func (a *application) remove(name, format string, args ...any) {
 	a.do(format, args...)
 }
 
-// install moves the statements for the drawn tables from the first day into the setup.
+// install draws the setup, which precedes the first night.
 func (a *application) install() {
 	a.do("%s", applicationSchema)
 	a.do("CREATE TABLE %s (id INT PRIMARY KEY AUTO_INCREMENT, payload VARCHAR(40))", a.queue)
@@ -302,11 +303,14 @@ func (a *application) migrate() {
 		a.changeOnline(f, column)
 	case percent < 61:
 		old := f.name
-		f.name = a.newName()
+		f.name, f.former = a.newName(), append(f.former, old)
 		a.do("RENAME TABLE %s TO %s", old, f.name)
 	case percent < 66 && len(a.features) > 2:
 		a.features = slices.DeleteFunc(a.features, func(other *feature) bool { return other == f })
 		a.remove("shop."+f.name, "DROP TABLE %s", f.name)
+		for _, name := range f.former {
+			a.removals = append(a.removals, removal{a.today, "shop." + name})
+		}
 	case percent < 68 && len(a.extras) > 0:
 		i := a.random.IntN(len(a.extras))
 		kind, name, _ := strings.Cut(a.extras[i], " ")

@@ -195,6 +195,9 @@ func (f *siteFolder) planLaterFaults(random *rand.Rand) {
 			later.last++
 		}
 		later.since = later.last
+		if c == deadJob || c == oneDeadJob { // a run may be some hours late, with or without the lines
+			later.last++
+		}
 		later.drawCheck(random)
 		later.age()
 		f.later = append(f.later, &later)

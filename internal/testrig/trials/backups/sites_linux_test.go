@@ -68,10 +68,19 @@ func TestAgeingSites(t *testing.T) {
 	for _, what := range slices.Sorted(maps.Keys(trial.counts)) {
 		t.Logf("%4d %s", trial.counts[what], what)
 	}
-	if *siteCount > 0 {
-		assert.LessOrEqual(t, 100*trial.counts["faulty, passed"], 2*trial.counts["faulty"], "98 % of the faulty folders have to fail")
-		assert.LessOrEqual(t, 100*trial.counts["sound, failed"], 3*trial.counts["sound"], "at most 3 % of the sound folders may fail")
+	trial.assertGoals(t)
+}
+
+// assertGoals compares the counts with the goals. The small round has too few folders for rates, so it pins its results.
+func (c *siteTrial) assertGoals(t *testing.T) {
+	if *siteCount == 0 {
+		assert.Equal(t, c.counts[onlyForRemovals], c.counts["sound, failed"], "only an unlogged drop or purge may fail a sound folder")
+		assert.Equal(t, c.counts["faulty, passed: "+string(copiedDump)], c.counts["faulty, passed"], "only a dump that was copied once may pass")
+		return
 	}
+
+	assert.LessOrEqual(t, 100*c.counts["faulty, passed"], 2*c.counts["faulty"], "98 % of the faulty folders have to fail")
+	assert.LessOrEqual(t, 100*c.counts["sound, failed"], 3*c.counts["sound"], "at most 3 % of the sound folders may fail")
 }
 
 // drawSite plans a site and its folders, half of which get a fault. Every second site has binary logs, and every fourth takes physical backups.
