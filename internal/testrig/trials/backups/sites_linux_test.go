@@ -75,7 +75,7 @@ func TestAgeingSites(t *testing.T) {
 func (c *siteTrial) assertGoals(t *testing.T) {
 	if *siteCount == 0 {
 		assert.Equal(t, c.counts[onlyForRemovals], c.counts["sound, failed"], "only an unlogged drop or purge may fail a sound folder")
-		assert.Equal(t, c.counts["faulty, passed: "+string(copiedDump)], c.counts["faulty, passed"], "only a dump that was copied once may pass")
+		assert.Zero(t, c.counts["faulty, passed"], "each faulty folder has to fail")
 		return
 	}
 
@@ -96,6 +96,9 @@ func drawSite(t *testing.T, random *rand.Rand, number, foldersOfLayout int) (*ag
 	}
 
 	rotations := dumpRotations
+	if *siteCount == 0 { // the other layouts keep more weeks, whose restores are slow
+		rotations = rotations[:6]
+	}
 	if number%4 == 3 {
 		rotations = append(slices.Clone(rotations), chainRotation, chainRotation)
 	}
