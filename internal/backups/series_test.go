@@ -115,8 +115,8 @@ func TestSeriesFollowTheContent(t *testing.T) {
 		"weekdays of two servers": {
 			slices.Concat(inSlots("east/SLOT.sql", german, 7), inSlots("west/SLOT.sql", german, 4)), map[string]int{"east.sql": 7, "west.sql": 4},
 		},
-		"three servers, each on its own night": {inSlots("SLOT-2026-03-DAY.sql", "east west north", 6), map[string]int{"east.sql": 2, "west.sql": 2, "north.sql": 2}},
-		"slots with a counter":                 {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
+		"three servers in turn": {inSlots("SLOT-2026-03-DAY.sql", "east west north", 6), map[string]int{"east.sql": 2, "west.sql": 2, "north.sql": 2}},
+		"slots with a counter":  {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
 		"a dump by hand beside a file that is overwritten": {
 			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}},
 			map[string]int{"shop-before-upgrade.sql": 1, "shop.sql": 1},

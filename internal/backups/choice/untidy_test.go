@@ -1,6 +1,7 @@
 package choice_test
 
 import (
+	"cmp"
 	"encoding/binary"
 	"flag"
 	"fmt"
@@ -108,7 +109,7 @@ func (s *site) run(command string) (status int, output string) {
 }
 
 var (
-	sourceLine = regexp.MustCompile(`(?m)^ *(backup|logs|last in) {3,}(.*)`)
+	sourceLine = regexp.MustCompile(`(?m)^ *(from|backup|logs|last in) {3,}(.*)`)
 	rowLine    = regexp.MustCompile(`(?m)^.*'(real|faked)\d*'.*`)
 	refusal    = regexp.MustCompile(`will ask for a choice|No backup was used|backup was not used|No backup is known|do not\s+reach`)
 )
@@ -130,9 +131,10 @@ func (s *site) answerIn(status int, output string) answer {
 	for _, m := range sourceLine.FindAllStringSubmatch(output, -1) {
 		lines[m[1]] = m[2]
 	}
-	require.NotEmpty(s.t, lines["backup"], output)
+	backup := cmp.Or(lines["backup"], lines["from"]) // verify has only the second
+	require.NotEmpty(s.t, backup, output)
 	lastIn := strings.Fields(lines["last in"])
-	return answer{strings.Fields(lines["backup"])[0], lines["logs"], strings.Join(lastIn[:min(len(lastIn), 5)], " "), strings.Join(rowLine.FindAllString(output, -1), "\n")}
+	return answer{strings.Fields(backup)[0], lines["logs"], strings.Join(lastIn[:min(len(lastIn), 5)], " "), strings.Join(rowLine.FindAllString(output, -1), "\n")}
 }
 
 // clutter adds some files, and changes the times of all files or the zone. It returns what it has done.
