@@ -2,7 +2,6 @@ package backups
 
 import (
 	"maps"
-	"path"
 	"regexp"
 	"slices"
 	"time"
@@ -72,10 +71,9 @@ func isRotation(oldestFirst []slotRun) bool {
 	return slots >= workingWeek || isCalendar && len(turns) == slots && !slices.ContainsFunc(turns, slotRun.mayNameAServer)
 }
 
-// mayNameAServer is true for the usual names of servers, and for a directory without a counter.
+// mayNameAServer is false only for a counter. Clones named east, west and north may take turns too, and a restore must not choose among them.
 func (r slotRun) mayNameAServer() bool {
-	isDirectory := !slices.Contains(splitWords(path.Base(r.path)), r.slot())
-	return r.content == "" || numberedServer.MatchString(r.slot()) || isDirectory && !digits.MatchString(r.slot())
+	return r.content == "" || numberedServer.MatchString(r.slot()) || !digits.MatchString(r.slot())
 }
 
 // turnsOf returns the first run of each turn of a slot. It returns nil if the slots do not take turns: the jobs of several servers

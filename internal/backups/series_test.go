@@ -113,10 +113,11 @@ func TestSeriesFollowTheContent(t *testing.T) {
 		"weekdays in Russian, as folders":   {inSlots("SLOT/shop.sql", "пн вт ср чт пт сб вс", 7), map[string]int{"shop.sql": 7}},
 		"weekdays that repeat beside dates": {inSlots("shop_2026-03-DAY.SLOT.sql", german, 20), map[string]int{"shop.sql": 20}},
 		"weekdays of two servers": {
-			slices.Concat(inSlots("east/SLOT.sql", german, 7), inSlots("west/SLOT.sql", german, 4)), map[string]int{"east.sql": 7, "west.sql": 4},
+			slices.Concat(inSlots("east/SLOT.sql", german, 7), inSlots("west/SLOT.sql", german, 5)), map[string]int{"east.sql": 7, "west.sql": 5},
 		},
-		"three servers in turn": {inSlots("SLOT-2026-03-DAY.sql", "east west north", 6), map[string]int{"east.sql": 2, "west.sql": 2, "north.sql": 2}},
-		"slots with a counter":  {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
+		"three clones, each once": {inSlots("SLOT.sql", "east west north", 3), map[string]int{"east.sql": 1, "west.sql": 1, "north.sql": 1}},
+		"three servers in turn":   {inSlots("SLOT-2026-03-DAY.sql", "east west north", 6), map[string]int{"east.sql": 2, "west.sql": 2, "north.sql": 2}},
+		"slots with a counter":    {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},
 		"a dump by hand beside a file that is overwritten": {
 			[]testDump{{"shop-before-upgrade.sql", local, "shop", 1, 0}, {"shop.sql", local, "shop", 9, 0}},
 			map[string]int{"shop-before-upgrade.sql": 1, "shop.sql": 1},
