@@ -29,6 +29,7 @@ const (
 type comparison struct {
 	later, earlier *Backup
 	past           []*Backup // the earlier one and the runs before it, the newest first
+	between        []*Backup // the runs after the earlier one, the newest first
 	facts          accepted.Facts
 	logged         logs.Definitions
 }
@@ -209,7 +210,7 @@ func (d *difference) lackOfData(names *analyze.Names) *Lack {
 		add(d.describeAbsent("rows of", quoteTables(d.omitted, names)), d.omitted, d.omission)
 	}
 	if gutted := d.gutted(); len(gutted) > 0 {
-		add(d.describeReduced(gutted, names), gutted, d.purge)
+		add(d.describeReduced(gutted, names), gutted, d.lastPurge)
 		lack.advice += prose.If(d.later.catalog.rows[gutted[0]] == 0, "; if it is often emptied, accept that with may-empty %s", dotted(gutted[0]))
 	}
 

@@ -51,7 +51,10 @@ func acceptance(t *testing.T, facts accepted.Facts, nights ...string) []string {
 
 func TestChangesAndTheirExplanations(t *testing.T) {
 	rows := func(first, last int) string { return filled("extra", "n", first, last) }
-	month := func(name string) string { return filled("log_"+name, "n", 1, 5) }
+	month := func(name string) string {
+		first := 10 * int(name[len(name)-1])
+		return filled("log_"+name, "n", first, first+5)
+	}
 	const dropped, purged = "dropped table shop.extra 2026-03-0", "purged shop.extra 2026-03-0"
 
 	for name, tt := range map[string]struct {
@@ -64,6 +67,7 @@ func TestChangesAndTheirExplanations(t *testing.T) {
 		"a new table with other columns":  {[]string{rows(1, 50), filled("other", "m", 1, 50)}, dropped + "1"},
 		"a new table with few of them":    {[]string{rows(1, 50), filled("other", "n", 1, 20)}, dropped + "1"},
 		"a copy that is dropped":          {[]string{"", filled("copy", "id", 1, 300), ""}, ""},
+		"its last night":                  {[]string{filled("copy", "id", 1, 280), ""}, ""},
 		"the old form of a changed table": {[]string{rows(1, 50), filled("extra", "m", 1001, 1050) + filled("old", "n", 1, 50), filled("extra", "m", 1001, 1055)}, ""},
 		"a table beside its old copy":     {[]string{rows(1, 50), rows(1, 51) + filled("copy", "n", 1, 50), filled("copy", "n", 1, 50)}, dropped + "2"},
 		"a table that never had a row":    {[]string{rows(1, 0), rows(1, 0), ""}, ""},

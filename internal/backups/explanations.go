@@ -37,6 +37,21 @@ func (d *difference) purge(table sqldump.TableName) accepted.Fact {
 	return accepted.Fact{Verb: accepted.Purged, Name: dotted(table), Time: d.earlier.Time.Reading}
 }
 
+// lastPurge is purge with the last run that has many more rows, so that the line still holds when the earlier backup has expired.
+func (d *difference) lastPurge(table sqldump.TableName) accepted.Fact {
+	now := d.later.catalog.rows[table]
+	fact := d.purge(table)
+	if last := lists.First(d.between, func(b *Backup) bool { return b.catalog.rows[table] > now+now/4 }); last != nil {
+		fact.Time = last.Time.Reading
+	}
+	return fact
+}
+
+// isJudgedByLaterRun reports whether a run after the earlier backup has something too. Only the last one with it shows how it was lost.
+func (d *difference) isJudgedByLaterRun(has func(*Backup) bool) bool {
+	return slices.ContainsFunc(d.between, func(b *Backup) bool { return b.IsGood() && b.schedule == d.earlier.schedule && has(b) })
+}
+
 func (d *difference) omission(name sqldump.TableName) accepted.Fact {
 	return accepted.Fact{Verb: accepted.LeftOut, Name: dotted(d.nameInSQL(name))}
 }
@@ -44,12 +59,23 @@ func (d *difference) omission(name sqldump.TableName) accepted.Fact {
 func (d *difference) explainsAbsentDatabase(name string) bool {
 	database := sqldump.TableName{Database: name}
 	isAccepted := d.facts.Has(d.drop("database", database)) || d.facts.Has(d.omission(database))
-	return isAccepted || ownDatabase.MatchString(name) || d.logged.Removes(d.nameInSQL(database).Database, "")
+	if isAccepted || d.isJudgedByLaterRun(func(b *Backup) bool { return slices.Contains(b.catalog.databases, name) }) {
+		return true
+	}
+	return ownDatabase.MatchString(name) || d.logged.Removes(d.nameInSQL(database).Database, "")
 }
 
 func (d *difference) explainsAbsentTable(table sqldump.TableName) bool {
 	inSQL := d.nameInSQL(table)
 	if d.facts.Has(d.drop("table", table)) || d.facts.Has(d.omission(table)) || d.logged.Removes(inSQL.Database, inSQL.Table) {
+		return true
+	}
+
+	hasTable := func(b *Backup) bool {
+		_, has := b.catalog.rows[table]
+		return has
+	}
+	if d.isJudgedByLaterRun(hasTable) {
 		return true
 	}
 
@@ -62,6 +88,10 @@ func (d *difference) explainsAbsentTable(table sqldump.TableName) bool {
 
 func (d *difference) explainsAbsentObject(o sqldump.Object) bool {
 	if d.facts.Has(d.drop(string(o.Kind), o.TableName)) || d.facts.Has(d.omission(o.TableName)) {
+		return true
+	}
+
+	if d.isJudgedByLaterRun(func(b *Backup) bool { return b.Summary != nil && slices.Contains(b.Summary.Objects, o) }) {
 		return true
 	}
 
@@ -122,10 +152,9 @@ func (d *difference) countsOf(table sqldump.TableName) (counts []int64) {
 	return counts
 }
 
-// wasAlwaysEmpty needs two runs, because any table may be empty for one night.
 func (d *difference) wasAlwaysEmpty(table sqldump.TableName) bool {
 	counts := d.countsOf(table)
-	return len(counts) > 1 && slices.Max(counts) == 0
+	return len(counts) > 0 && slices.Max(counts) == 0
 }
 
 // isUsualCount reports whether half the earlier runs had as few rows as the later one, as with a table for imports.
@@ -171,11 +200,9 @@ func (d *difference) hasTwin(table sqldump.TableName) bool {
 		return false
 	}
 
-	// The loss of a table in use must not be excused by an old copy of it. A copy is younger than its original, or never changes.
-	mayBeCopy := len(counts) < len(d.past) || len(counts) > 1 && slices.Min(counts) == slices.Max(counts)
 	beforeCopy := d.past[min(len(counts), len(d.past)-1)]
 
-	for _, witness := range []*Backup{d.later, beforeCopy} {
+	for _, witness := range []*Backup{d.later, d.earlier, beforeCopy} {
 		for _, twin := range witness.tablesOfShape(d.earlier.Summary.Shapes[table]) {
 			rows, isThere := d.later.catalog.rows[twin]
 			_, wasThere := d.earlier.catalog.rows[twin]
@@ -183,6 +210,9 @@ func (d *difference) hasTwin(table sqldump.TableName) bool {
 
 			hasRows := counts[0] == 0 || 2*rows >= counts[0] && sharedRows(d.earlier, table, witness, twin) >= minSharedRows
 			isRenamed := !wasThere && witness == d.later
+
+			// The loss of a table in use must not be excused by an old copy of it. A copy is younger than its original, or no larger.
+			mayBeCopy := len(counts) < len(d.past) || counts[0] <= d.earlier.catalog.rows[twin]
 			wasCopied := mayBeCopy && isOriginal && rows >= counts[0]-counts[0]/10
 			if isThere && hasRows && (isRenamed || wasCopied) {
 				return true

@@ -58,6 +58,9 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 		if reached != nil && reached.passes(b) {
 			last := &periods[len(periods)-1]
 			last.Backups++
+			if b == s.Point.Backup {
+				last.unmet = append(last.unmet, reached.tablesMissingFrom(b)...)
+			}
 			last.To = laterOf(last.To, b.Time.Estimate())
 			continue
 		}

@@ -92,7 +92,7 @@ func (f *Folder) compareWithWitnesses(ctx context.Context, runs []*Backup, at in
 			continue
 		}
 
-		c := comparison{later: b, earlier: earlier, past: runs[i:min(len(runs), i+maxPast)], facts: f.Accepted(b)}
+		c := comparison{later: b, earlier: earlier, between: runs[at+1 : i], past: runs[i:min(len(runs), i+maxPast)], facts: f.Accepted(b)}
 		d := c.difference()
 		if len(d.lacks(&analyze.Names{})) > 0 || isNewest && len(d.dropped) > 0 { // only then are the logs worth reading
 			c.logged = f.definitionsBetween(ctx, earlier, b)

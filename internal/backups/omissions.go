@@ -41,7 +41,23 @@ func (b *Backup) holdings() holdings {
 
 func (h holdings) lack(n logs.Need) bool {
 	hasRows, has := h[n.Place().Name()]
-	return n.Database != "" && isApplicationDatabase(n.Database) && (!has || n.IsOfRows && !hasRows)
+	isOfApplication := n.Database != "" && isApplicationDatabase(n.Database)
+	return isOfApplication && (!has || n.IsOfRows && !hasRows)
+}
+
+// tablesMissingFrom returns the tables that a later dump lacks, although the replay of the point shows that they existed then.
+// That finds a table which the job has left out since its creation.
+func (p *Point) tablesMissingFrom(later *Backup) (missing []logs.Need) {
+	held := later.holdings()
+	for _, s := range p.sightings {
+		_, hasDatabase := held[ddl.NewName(s.Database, "")]
+		isCovered := hasDatabase || held != nil && later.IsOfWholeServer()
+		order, ok := s.Since.Compare(later.offset())
+		if ok && order < 0 && isCovered && held.lack(s.Need) {
+			missing = append(missing, s.Need)
+		}
+	}
+	return missing
 }
 
 // findOmissions names what the logs write or the foreign keys refer to, and no current backup has.

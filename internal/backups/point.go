@@ -23,10 +23,11 @@ type Point struct {
 	Gap     *logs.Gap // ends the replay; nil if the logs or the target do
 	Reached bool      // the user's target
 
-	run      logs.Run  // has the position of the backup, or later ones; nil if none does
-	restart  *logs.Gap // at the end of the run, nil unless a later one has transactions
-	replayed logs.Reach
-	writes   logs.Writes
+	run       logs.Run  // has the position of the backup, or later ones; nil if none does
+	restart   *logs.Gap // at the end of the run, nil unless a later one has transactions
+	replayed  logs.Reach
+	writes    logs.Writes
+	sightings []logs.Sighting
 }
 
 // newestOf takes the newest good backup, unless an older one has logs of another name that reach further.

@@ -79,9 +79,22 @@ func (f *Folder) areOfOneJob(ctx context.Context, a, b *Backup) bool {
 		ofDatabases = append(ofDatabases, jobWords(name)...)
 	}
 	otherWords := func(dump *Backup) []string {
-		return lists.Where(jobWords(placeOf(dump.Entry)), func(word string) bool { return !slices.Contains(ofDatabases, word) })
+		return lists.Where(dump.lastingWords(), func(word string) bool { return !slices.Contains(ofDatabases, word) })
 	}
 	return slices.Equal(otherWords(a), otherWords(b))
+}
+
+// lastingWords returns the words in the path of a backup without its slot in a rotation, which differs from run to run.
+func (b *Backup) lastingWords() []string {
+	words := jobWords(placeOf(b.Entry))
+	if b.Series == nil || len(b.Series.Backups) < workingWeek {
+		return words
+	}
+
+	return lists.Where(words, func(word string) bool {
+		having := lists.Where(b.Series.Backups[:workingWeek], func(run *Backup) bool { return slices.Contains(jobWords(placeOf(run.Entry)), word) })
+		return len(having) > 1
+	})
 }
 
 // FailedDatabases returns the databases that the job of a dump writes to other files, none of which is good.

@@ -29,7 +29,8 @@ const (
 func (f *Folder) FindStandstills(ctx context.Context) {
 	for _, s := range f.Series {
 		p := s.Point
-		if f.Target.IsSet() || p == nil || p.resumesAfterBackup() || p.isOfIdlePrimary() || f.IsRetired(s) {
+		isJudged := !f.Target.IsSet() && p != nil && !f.IsRetired(s)
+		if !isJudged || p.resumesAfterBackup() || p.isOfIdlePrimary() {
 			continue
 		}
 

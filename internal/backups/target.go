@@ -37,5 +37,5 @@ func (b *Backup) compareWith(t *logs.Target) (order int, ok bool) {
 // follow returns the point that a run leads to from a backup. decoder may be nil; see logs.Follow.
 func (b *Backup) follow(ctx context.Context, run logs.Run, target *logs.Target, decoder *rowlog.DecoderCheck) *Point {
 	c := logs.Follow(ctx, b.start(), run, target, decoder)
-	return &Point{Backup: b, Replay: c.Replay, Gap: c.Gap, Reached: c.Reached, run: run, replayed: c.Reach, writes: c.Writes}
+	return &Point{Backup: b, Replay: c.Replay, Gap: c.Gap, Reached: c.Reached, run: run, replayed: c.Reach, writes: c.Writes, sightings: c.Sightings}
 }

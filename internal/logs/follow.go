@@ -39,8 +39,9 @@ type Course struct {
 	Reached bool // the target
 
 	// These include transactions after the replay that cannot be placed against the target.
-	Reach  Reach
-	Writes Writes
+	Reach     Reach
+	Writes    Writes
+	Sightings []Sighting // only with Start.Lacks and a decoder
 }
 
 // Writes has the number of each server's last transaction with rows.
@@ -126,7 +127,7 @@ func Follow(ctx context.Context, start *Start, run Run, target *Target, decoder 
 	}
 
 	f.reached = f.reached || f.gap == nil && !target.Time.IsZero() && end.lastEvent.After(target.Time)
-	return Course{Replay: f.accepted, Gap: f.gap, Reached: f.reached, Reach: f.replayed, Writes: f.written}
+	return Course{Replay: f.accepted, Gap: f.gap, Reached: f.reached, Reach: f.replayed, Writes: f.written, Sightings: f.needs.sightings()}
 }
 
 // gapBefore returns nil if no transaction is missing before a log. previous is nil for the first one.
@@ -309,7 +310,7 @@ func (f *follower) inspection(l *Log, hasStart bool) (depth, func(*binlog.Event)
 		if f.obstacle == nil && (!hasStart || e.Offset >= f.start.Position.Offset) {
 			f.obstacle = l.obstacleIn(e, f.decoder)
 			if f.needs != nil {
-				f.needs.add(e)
+				f.needs.add(l, e)
 			}
 		}
 	}

@@ -1,6 +1,10 @@
 package logs
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
@@ -16,6 +20,12 @@ type Need struct {
 // Place returns the name as messages take it.
 func (n Need) Place() ddl.Place { return ddl.Place{Database: n.Database, Object: n.Table} }
 
+// A Sighting shows that a table exists from a place in the logs to their end.
+type Sighting struct {
+	Need
+	Since Offset
+}
+
 // A needFinder reads the events of a replay, and finds each need that its backup does not meet, once.
 type needFinder struct {
 	lacks     func(Need) bool
@@ -23,13 +33,20 @@ type needFinder struct {
 	isCreated map[ddl.Name]bool
 	isKnown   map[Need]bool
 	unmet     []Need // since the last transaction that was added
+
+	at      Offset // of the current event
+	present map[ddl.Name]Sighting
 }
 
 func newNeedFinder(lacks func(Need) bool) *needFinder {
-	return &needFinder{lacks: lacks, maps: map[uint64]binlog.TableMap{}, isCreated: map[ddl.Name]bool{}, isKnown: map[Need]bool{}}
+	return &needFinder{
+		lacks: lacks, maps: map[uint64]binlog.TableMap{}, isCreated: map[ddl.Name]bool{}, isKnown: map[Need]bool{},
+		present: map[ddl.Name]Sighting{},
+	}
 }
 
-func (f *needFinder) add(e *binlog.Event) {
+func (f *needFinder) add(l *Log, e *binlog.Event) {
+	f.at = Offset{l.Name, e.Offset}
 	switch verb := rowVerbs[e.Type]; {
 	case e.IsGTID():
 		clear(f.maps)
@@ -40,6 +57,7 @@ func (f *needFinder) add(e *binlog.Event) {
 	case verb != "":
 		if m, ok := f.maps[rowlog.TableID(e)]; ok {
 			f.note(Need{m.Database, m.Table, verb != insertInto})
+			f.sight(ddl.Place{Database: m.Database, Object: m.Table})
 		}
 	default:
 		if s, ok := statementIn(e); ok {
@@ -79,7 +97,41 @@ func (f *needFinder) addEffects(effects ddl.EffectList) {
 		if e.Kind == ddl.Renamed {
 			f.isCreated[e.Other.Name()] = true
 		}
+		f.followPresence(e)
 	}
+}
+
+// followPresence ignores statements that change rows, because their table may be a temporary one from before the replay.
+func (f *needFinder) followPresence(e ddl.Effect) {
+	switch {
+	case e.Kind == ddl.Dropped && e.IsOfDatabase():
+		maps.DeleteFunc(f.present, func(name ddl.Name, _ Sighting) bool { return name.Database == e.Table.Name().Database })
+	case e.Kind == ddl.Dropped:
+		delete(f.present, e.Table.Name())
+	case e.Kind == ddl.Renamed:
+		delete(f.present, e.Table.Name())
+		if !e.IsConditional {
+			f.sight(e.Other)
+		}
+	case e.Kind == ddl.Created && !e.IsOfDatabase():
+		f.sight(e.Table)
+	}
+}
+
+func (f *needFinder) sight(table ddl.Place) {
+	if name := table.Name(); f.present[name].Table == "" {
+		f.present[name] = Sighting{Need{Database: table.Database, Table: table.Object}, f.at}
+	}
+}
+
+// sightings returns nothing for a nil finder.
+func (f *needFinder) sightings() []Sighting {
+	if f == nil {
+		return nil
+	}
+	return slices.SortedFunc(maps.Values(f.present), func(a, b Sighting) int {
+		return cmp.Or(cmp.Compare(a.Database, b.Database), cmp.Compare(a.Table, b.Table))
+	})
 }
 
 func (f *needFinder) note(n Need) {

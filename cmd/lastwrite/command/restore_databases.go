@@ -130,6 +130,7 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 	}
 	row("to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))
 	row("from", part.Source.Needs())
+	row("warning", part.Passed)
 	row("cannot", part.Shortfall)
 
 	selection := tables.NewSelection([]string{tables.Pattern(part.Name + ".*")})

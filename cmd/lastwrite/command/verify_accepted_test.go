@@ -86,6 +86,35 @@ func TestAFailedRunCanBeAcceptedOnceItsJobHasRecovered(t *testing.T) {
 	assert.Equal(t, 1, status, output)
 }
 
+func TestAPrintedLineOutlastsTheRetention(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	var names []string
+	for i, rows := range []int{900, 800, 700, 600, 600} {
+		names = append(names, f.writeDump(".", "shop", 22+i, rows))
+	}
+
+	f.acceptAlarms(".")
+	for _, oldest := range names[:3] {
+		f.remove(oldest)
+		status, output := f.nightlyCheck()
+		assert.Zero(t, status, output)
+	}
+}
+
+func TestAnOlderDumpIsNeverTakenInSilence(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	for day := 26; day <= 27; day++ {
+		f.writeDump(".", "shop", day, 5)
+		f.writeDump(".", "wiki", day, 5)
+	}
+	f.writeDump(".", "shop", 27, schemaOnly)
+
+	for _, args := range [][]string{{"restore"}, {"dump"}, {"dump", "--table", "shop.t"}} {
+		_, output := f.run(nil, append(args, f.dir)...)
+		assert.Contains(t, strings.Join(strings.Fields(output), " "), "from shop_2026-12-26, not from the newer shop_2026-12-27", args)
+	}
+}
+
 func TestAWrongLineIsNamedAndStopsNoRestore(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	f.writeDump(".", "shop", 26, 5)

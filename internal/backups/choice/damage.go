@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -67,6 +68,22 @@ func (c *chooser) skipBefore(used *backups.Backup) *Skip {
 
 func (c *chooser) noteSkipped(used *backups.Backup) {
 	c.Skipped = cmp.Or(c.Skipped, c.skipBefore(used))
+}
+
+// describePassed names the newest run of a job if the rows are from an older one, and no log makes up for that.
+func (c *chooser) describePassed(r backups.Resolution) string {
+	p := r.Point
+	if p.Backup.Series == nil || c.Target.IsSet() && !c.Target.IsEnd() || c.isChosen(p.Backup) {
+		return ""
+	}
+
+	newest := p.Backup.Series.Backups[0]
+	reason := whyIncomplete(newest)
+	isNamed := newest.Damage() != "" || slices.ContainsFunc(r.Warnings, func(text string) bool { return strings.Contains(text, reason) })
+	if reason == "" || isNamed || !newest.Time.Estimate().After(p.Time().Estimate()) {
+		return ""
+	}
+	return "the rows are from " + p.Backup.Name + ", not from the newer " + newest.Name + ": " + reason
 }
 
 // checkNeededPages lets the verdicts cover the pages of the needed tables, if that can lead to another backup.

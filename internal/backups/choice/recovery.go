@@ -75,7 +75,8 @@ func (c *chooser) resolveRestore(ctx context.Context) {
 	if shown.HasCompletePoint && !c.hasNodes() { // only the user knows whether the later writes or the lost data matter more
 		c.restore = shown
 	}
-	if shown.Point != nil && !shown.HasCompletePoint && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
+	isDecided := shown.Point != nil && !shown.HasCompletePoint
+	if isDecided && f.Point != nil && f.Point.Backup.System() == "galera" && !c.hasNodes() {
 		f.Point = shown.Point
 	}
 	c.Verification = c.verifier.Result(ctx, shown)

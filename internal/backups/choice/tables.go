@@ -36,6 +36,7 @@ type Tables struct {
 
 	Source  *backups.Point    // at the target, or else the backup itself; nil if the source is a node
 	IsNamed bool              // the user has asked for that very backup
+	Passed  string            // why the newest run of the source's job is not used, "" if it is, or if Damaged has it
 	Damaged []*backups.Backup // the newer backups that were skipped for a damaged page in one of the tables
 	Failed  []string          // the databases that the job of Dump writes to other files, none of which is good
 	Servers []*pathlist.Entry // the data directories of MariaDB and MySQL that are no backups
@@ -133,6 +134,9 @@ func (t *Tables) adopt(c *chooser, resolved backups.Resolution) {
 	t.Source, t.IsNamed = resolved.Point, c.folder.IsNamed(resolved.Point.Backup)
 	c.noteResolution(resolved)
 	t.noteDamage(c, resolved.Point.Backup)
+	if t.Passed = c.describePassed(resolved); t.Passed != "" {
+		c.note(analyze.Warning, resolved.Point.Backup.Path, "%s", t.Passed)
+	}
 }
 
 func (c *chooser) noteUnappliedLogs() {

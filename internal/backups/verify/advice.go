@@ -40,7 +40,8 @@ func (r *Result) Advice() string {
 // IsLoneBackup reports whether there is one backup, without logs and without a limit on its age. Nothing shows a job then.
 func (r *Result) IsLoneBackup() bool {
 	b := r.Backups
-	return b != nil && len(b.Entries) == 1 && len(b.Logs) == 0 && len(b.Series) == 1 && b.Series[0].Due.IsZero() && b.Series[0].Encrypted.IsZero()
+	isSingle := b != nil && len(b.Entries) == 1 && len(b.Logs) == 0 && len(b.Series) == 1
+	return isSingle && b.Series[0].Due.IsZero() && b.Series[0].Encrypted.IsZero()
 }
 
 // Age describes how old the newest point is, and is "" if that is not known.

@@ -14,7 +14,9 @@ import (
 func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 	d := report.Series{Name: s.Name, Verdict: report.BackupGood, Newest: describePoint(s.Point), Period: s.Period(), IsManual: s.IsExtra()}
 	d.IsRetired, d.IsDropped = f.IsRetired(s), s.IsDropped
-	d.Retirement = []string{s.Retirement().String()}
+	if s.LastRun() == s.Backups[0] { // otherwise the job still runs, and fails
+		d.Retirement = []string{s.Retirement().String()}
+	}
 	d.Schedule, d.Due = describeInterval(s.Deadline.Interval), s.Deadline.Due
 	d.Logs = describeLogDeadline(s.LogDeadline)
 	if s.Deadline.Limit > 0 {

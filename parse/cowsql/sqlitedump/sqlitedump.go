@@ -150,7 +150,8 @@ func (r *reader) next() (s statement, _ error) {
 		if len(s.start) == 0 {
 			s.line = r.Lines + 1
 		}
-		if isLeadingSpace := len(s.start) == 0 && 0 < c && c <= ' '; !isLeadingSpace && closing != '\n' && len(s.start) < maxKept {
+		isLeadingSpace := len(s.start) == 0 && 0 < c && c <= ' '
+		if !isLeadingSpace && closing != '\n' && len(s.start) < maxKept {
 			s.start = append(s.start, c)
 		}
 	}
