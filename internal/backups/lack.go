@@ -66,12 +66,22 @@ func (f *Folder) findLacks(ctx context.Context) {
 		var witnesses []int
 		for i, b := range slices.Backward(runs) {
 			if b.IsGood() {
-				witnesses = f.compareWithWitnesses(ctx, runs, i, witnesses)
+				witnesses = f.compareWithWitnesses(ctx, runs, i, withOwnPredecessor(runs, i, witnesses))
 			}
 			witnesses = slices.Insert(witnesses, 0, i)
 		}
 		f.findLostCharacters(s, runs)
 	}
+}
+
+// withOwnPredecessor adds the previous run of the same schedule to the witnesses of a run. A weekly one that follows daily ones
+// may be meant to have less than they, but not less than last week.
+func withOwnPredecessor(runs []*Backup, at int, witnesses []int) []int {
+	offset := slices.IndexFunc(runs[at+1:], func(b *Backup) bool { return b.schedule == runs[at].schedule })
+	if offset <= 0 || !runs[at].Series.isOfLargerJob(runs[at+1], runs[at]) {
+		return witnesses
+	}
+	return slices.Compact(slices.Sorted(slices.Values(append(witnesses, at+1+offset))))
 }
 
 // maxPast is the number of runs that make the history of a table.

@@ -101,6 +101,19 @@ func TestAPrintedLineOutlastsTheRetention(t *testing.T) {
 	}
 }
 
+func TestALossOnTheNightOfTheWeeklyRunFails(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.writeDump("weekly", "shop", 21, 900)
+	for day := 22; day <= 27; day++ {
+		f.writeDump("daily", "shop", day, 900)
+	}
+	f.writeDump("weekly", "shop", 28, 10)
+
+	status, output := f.run(nil, "verify", "--as-of", "end", f.dir)
+	assert.Equal(t, 1, status, output)
+	assert.Contains(t, output, "(10 instead of 900)")
+}
+
 func TestAnOlderDumpIsNeverTakenInSilence(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	for day := 26; day <= 27; day++ {
