@@ -213,7 +213,8 @@ func (d *difference) hasTwin(table sqldump.TableName) bool {
 
 			// The loss of a table in use must not be excused by an old copy of it. A copy is younger than its original, or no larger.
 			mayBeCopy := len(counts) < len(d.past) || counts[0] <= d.earlier.catalog.rows[twin]
-			wasCopied := mayBeCopy && isOriginal && rows >= counts[0]-counts[0]/10
+			isNamedAfterIt := strings.Contains(table.Table, twin.Table) // two lists of numbers are alike without being copies
+			wasCopied := mayBeCopy && isNamedAfterIt && isOriginal && rows >= counts[0]-counts[0]/10
 			if isThere && hasRows && (isRenamed || wasCopied) {
 				return true
 			}
