@@ -39,6 +39,7 @@ type Source struct {
 	dialect            sqlout.Dialect
 	prologue, epilogue string // of each SQL file
 	objects            []object
+	databases          []string // of its input, with or without tables
 
 	sandbox         string                       // the first line of each SQL file
 	collationOf     func(database string) string // as clauses, "" if it is not known
@@ -122,6 +123,8 @@ type Job struct {
 	// HasUnreadFiles is called then too.
 	HasUnreadFiles func() bool
 
+	Series *Series // nil unless other jobs write the other databases
+
 	leftOut string // see firstLeftOut
 }
 
@@ -145,7 +148,7 @@ func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
 	if err != nil {
 		return nil, out.abort(err)
 	}
-	out.objects(j.settleObjects(summary))
+	out.objects(j.Series.hold(j.settleObjects(summary)))
 	for _, outcome := range summary.Objects {
 		if outcome.Skipped != "" {
 			out.record("skipped_object", outcome, outcome.lines()...)
@@ -184,7 +187,7 @@ func (j Job) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
 	}
 
 	summary.isSplit = true
-	objects := j.settleObjects(summary)
+	objects := j.Series.hold(j.settleObjects(summary))
 	if len(objects) == 0 && (j.Format != SQL || summary.missing() == "") {
 		return summary, cmp.Or(lastFile.Close(), os.Remove(lastFile.Name()))
 	}
@@ -280,19 +283,22 @@ func (j Job) begin(w io.Writer) *output {
 	out.record("header", header, append([]string{"lastwrite dump of " + j.Header.Title}, j.Header.lines()...)...)
 	out.sql("%s", j.prologue)
 	if j.leftOut != "" {
-		out.sql("%s", j.dialect.RefuseAsPartial("what the summary names; first "+j.leftOut))
+		out.sql("%s", refusalOfLeftOut(j.dialect, j.leftOut))
 	}
 	return out
+}
+
+func refusalOfLeftOut(d sqlout.Dialect, first string) string {
+	return d.RefuseAsPartial("what the summary names; first " + first)
 }
 
 // end finishes a file. The client's status is all that a script sees of a pipe, so the SQL fails if the summary has an omission.
 func (j Job) end(out *output, summary *Summary) error {
 	out.sql("%s%s", j.epilogue, prose.If(out.hasZoneChecks, "%s", failIfZoneUnknown))
-	if missing := summary.missing(); missing == "" {
-		out.record("end", true, "End of the dump.")
+	if j.Series.isStream() { // a failure here would keep the other databases from being loaded
+		j.Series.missing = cmp.Or(j.Series.missing, summary.missing())
 	} else {
-		out.record("end", true, "The dump is incomplete. To accept that, give the client "+j.dialect.PartialOption()+".")
-		out.sql("%s", j.dialect.FailAsPartial(missing))
+		out.conclude(summary.missing())
 	}
 	return out.finish()
 }

@@ -21,7 +21,7 @@ const defaultPacketLimit = 16 << 20
 
 // FromInnoDB returns the selected tables and objects of a catalog. peers opens the other nodes, which are searched for lost rows.
 func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts bool, peers func() ([]*tables.Catalog, error)) *Source {
-	s := &Source{Header: headerOf(c), prologue: tabledef.Session}
+	s := &Source{Header: headerOf(c), prologue: tabledef.Session, databases: c.Databases()}
 	s.collationOf = func(database string) string { return ddl.Collation(c.CreateDatabase(database)) }
 	s.hasEntireServer = len(c.UnreadKinds()) == 0 && !c.IsMySQL57()
 	s.Header.Notes = append(s.Header.Notes, omissions(c, withAccounts, selection.IsAll())...)
@@ -53,6 +53,7 @@ func FromInnoDB(c *tables.Catalog, selection *tables.Selection, withAccounts boo
 		}
 		s.Tables = append(s.Tables, entry)
 	}
+	s.addEmptyDatabases(selection)
 	return s
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/objectdef"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
 )
@@ -24,10 +25,18 @@ type object struct {
 	table  string // that has to exist, "" for none
 	script string
 
-	described *pointintime.Object // nil for accounts and foreign keys
+	described *pointintime.Object // nil for accounts, foreign keys and databases
 }
 
-// An ObjectOutcome accounts for a view, a trigger, a routine, an event, or the accounts.
+func (o object) isView() bool { return o.Kind == string(objectdef.View) }
+
+// uses returns the name of a view, and the names in its definition.
+func (o object) uses() (ddl.Name, []ddl.Name) {
+	view := o.described
+	return ddl.NewName(view.Name.Database, view.Name.Object), ddl.Parse(view.Create, view.Name.Database).Mentions
+}
+
+// An ObjectOutcome accounts for a view, a trigger, a routine, an event, an empty database, or the accounts.
 type ObjectOutcome struct {
 	Kind    string `json:"kind"`
 	Name    string `json:"name"`
@@ -77,6 +86,38 @@ func (s *Source) addObjects(c *tables.Catalog, selection *tables.Selection) {
 		}
 		s.objects = append(s.objects, next)
 	}
+}
+
+// addEmptyDatabases follows the tables and the other objects, each of which creates its own database.
+func (s *Source) addEmptyDatabases(selection *tables.Selection) {
+	isUsed := map[string]bool{}
+	for _, e := range s.Tables {
+		isUsed[e.Database] = true
+	}
+	for _, o := range s.objects {
+		if o.described != nil {
+			isUsed[o.described.Name.Database] = true
+		}
+	}
+
+	for _, name := range s.databases {
+		if !isUsed[name] && selection.HasDatabase(name) {
+			s.objects = append(s.objects, emptyDatabase(name, s.collationOf(name)))
+		}
+	}
+}
+
+// emptyDatabase takes the collation as clauses.
+func emptyDatabase(name, collation string) object {
+	o := object{ObjectOutcome: ObjectOutcome{Kind: "empty database", Name: name}}
+	if err := checkDatabase(name); err != nil {
+		o.Skipped = err.Error()
+		return o
+	}
+
+	o.SQL = tabledef.CreateDatabase(name, "") + collation
+	o.script = o.SQL + ";\n"
+	return o
 }
 
 func useDatabase(c *tables.Catalog, name string) string {

@@ -40,6 +40,17 @@ func newOutput(w io.Writer, f Format, d sqlout.Dialect) *output {
 	return &output{Writer: script.Writer, format: f, dialect: d, script: script}
 }
 
+// conclude writes the last lines. missing is why the load has to fail there, "" if it is complete.
+func (o *output) conclude(missing string) {
+	if missing == "" {
+		o.record("end", true, "End of the dump.")
+		return
+	}
+
+	o.record("end", true, "The dump is incomplete. To accept that, give the client "+o.dialect.PartialOption()+".")
+	o.sql("%s", o.dialect.FailAsPartial(missing))
+}
+
 func (o *output) finish() error {
 	if o.script == nil {
 		return o.Flush()

@@ -26,7 +26,7 @@ const StagedFile = stagedFile + ".sql"
 
 // Backup describes a source that has all tables of its input, for pointintime.Trace.
 func (s *Source) Backup() *pointintime.Backup {
-	b := &pointintime.Backup{Name: s.Header.Node, CollationOf: s.collationOf, IsComplete: s.hasEntireServer}
+	b := &pointintime.Backup{Name: s.Header.Node, Databases: s.databases, CollationOf: s.collationOf, IsComplete: s.hasEntireServer}
 	for _, e := range s.Tables {
 		t := e.describe()
 		b.Tables = append(b.Tables, t)
@@ -111,7 +111,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	summary.hasUnreadFiles, summary.hasGaps = j.HasUnreadFiles(), j.HasGaps
 	summary.Header.Notes = append(summary.Header.Notes, objectNotes...)
 	summary.Objects = lists.Map(objects, func(o object) ObjectOutcome { return o.ObjectOutcome })
-	out.objects(lists.Where(objects, func(o object) bool { return o.Skipped == "" }))
+	out.objects(j.Series.hold(lists.Where(objects, func(o object) bool { return o.Skipped == "" })))
 	out.sql("%s", pointintime.EndOfLoad)
 	var rows int64
 	for _, o := range summary.Tables {
@@ -119,7 +119,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	all := append(j.Plan.Tables(), lists.Map(j.Plan.Unreplayed(), func(t pointintime.UnreplayedTable) pointintime.Name { return t.Name })...)
 	names := prose.JoinFirst(lists.Map(all, func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
-	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", names, prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
+	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", cmp.Or(names, "no table"), prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
 	if j.Plan.Point.Log != "" {
 		changes := prose.Count(counts.Rows, "row change") + prose.If(counts.Statements > 0, ", %s", prose.Count(counts.Statements, "statement")) +
 			" and " + prose.Count(counts.SchemaChanges, "schema change")
@@ -235,18 +235,27 @@ func (j Staged) laterObjects() (objects []object, notes []string) {
 		}
 		return nil, notes
 	}
+	return objectsAtPoint(j.Plan), nil
+}
 
-	for _, o := range j.Plan.Objects {
-		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}}
-		if err := checkDatabase(o.Name.Database); err != nil {
+func objectsAtPoint(plan *pointintime.Plan) (objects []object) {
+	for _, o := range plan.Objects {
+		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}, described: o}
+		database := o.Name.Database
+		if err := checkDatabase(database); err != nil {
 			next.Skipped = err.Error()
 		}
 		if next.Skipped == "" {
-			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s", tabledef.CreateDatabase(o.Name.Database, ""), tabledef.QuoteName(o.Name.Database), o.Script(o.Create))
+			create := tabledef.CreateDatabase(database, "") + plan.CollationOf(database)
+			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s", create, tabledef.QuoteName(database), o.Script(o.Create))
 		}
 		objects = append(objects, next)
 	}
-	return objects, nil
+
+	for _, name := range plan.EmptyDatabases {
+		objects = append(objects, emptyDatabase(name, plan.CollationOf(name)))
+	}
+	return objects
 }
 
 // CheckInto returns an error unless a name can be that of the database for a copy.

@@ -60,6 +60,8 @@ func FromSQLDump(ctx context.Context, b *backups.Backup, selection *tables.Selec
 			s.addDumpedObject(f, o)
 		}
 	}
+	s.databases = f.DatabaseNames
+	s.addEmptyDatabases(selection)
 	if len(s.Tables) > 0 && s.Tables[0].Database == "" {
 		s.Header.Notes = append(s.Header.Notes, "The dump names no database, so load this with mariadb DATABASE.")
 	}

@@ -38,6 +38,10 @@ type Backup struct {
 	Position logs.Offset // zero if no logs are applied
 	Tables   []*BackupTable
 	Objects  []*Object
+	// Databases includes those without tables.
+	Databases []string
+	// MayBeEmpty means that the selection is a database which exists at the point, with or without tables.
+	MayBeEmpty bool
 	// CollationOf returns the default of a database as clauses, "" if it is not known or the database does not exist.
 	CollationOf func(database string) string
 	// IsComplete means that it has all tables, views, triggers and routines of its server.
@@ -77,6 +81,8 @@ type Plan struct {
 	Point   logs.Offset
 	Time    time.Time // of the last transaction, zero if there is none
 	Objects []*Object // the selected ones
+	// EmptyDatabases are selected as a whole, and have neither tables nor objects.
+	EmptyDatabases []string
 	// HasOtherServers means that the logs have transactions of several servers, so log_slave_updates was on.
 	HasOtherServers bool
 	// Foreign are the databases outside of the backup in which statements ran. Their triggers and routines are not known.
@@ -130,6 +136,7 @@ func Trace(ctx context.Context, backup *Backup, replay *logs.Replay, selection *
 	plan := t.plan(replayed(s.selected), replay)
 	plan.unreplayed = lists.Where(s.selected, func(t *table) bool { return !slices.Contains(plan.tables, t) })
 	plan.Objects = s.selectedObjects()
+	plan.EmptyDatabases = s.emptyDatabases(plan.Objects)
 	return plan, nil
 }
 
@@ -199,6 +206,10 @@ func (p *Plan) Rounded() []Name {
 func (t *table) hasRoundedFloats() bool { return t.origin != nil && t.origin.HasRoundedFloats }
 
 func (s *schema) unmatched() error {
+	if s.backup.MayBeEmpty {
+		return nil
+	}
+
 	s.selection.Reset()
 	for _, t := range s.selected {
 		if s.selection.Has(t.name().Database, t.name().Object); s.selection.Unmatched() == nil {

@@ -83,6 +83,9 @@ func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, from 
 	s := &stage{Plan: p, Destination: to, w: w, digest: p.digest(to), counts: &Result{}}
 	s.prefix = prefixOf(s.digest)
 	w.WriteString(startOfLoad)
+	if len(p.tables) == 0 { // the database has only other objects, or nothing
+		return s.counts, from.Check(ctx)
+	}
 
 	write := s.create
 	if to.Replaces || p.IsUndo() {

@@ -134,6 +134,7 @@ func (s *schema) changeDatabase(l *logged) {
 	case p.OnTables.Has(ddl.Altered) && (ddl.Collation(l.text) != "" || ddl.NewPhrase(l.text).Has("DEFAULT")):
 		d.hasCollation = l.unsafe == ""
 	default:
+		d.exists = d.exists || p.OnTables.Has(ddl.Created)
 		return
 	}
 	if l.unsafe == "" {

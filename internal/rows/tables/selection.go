@@ -93,6 +93,9 @@ func (s *Selection) Has(database, table string) bool {
 	return isSelected
 }
 
+// HasDatabase reports whether a database is selected as a whole, as by "shop.*".
+func (s *Selection) HasDatabase(name string) bool { return s.Has(name, "") }
+
 // MayHave reports whether a pattern may select the table that a statement names, or a table of its database.
 func (s *Selection) MayHave(name ddl.Name) (isSelected bool) {
 	for _, p := range s.patterns {

@@ -173,6 +173,21 @@ func (e *Entry) Definition() (*tabledef.Table, error) {
 	return d, nil
 }
 
+// Databases returns the databases that the dictionary or a file db.opt shows, sorted. They need not have a table.
+func (c *Catalog) Databases() (names []string) {
+	if c.dictionary != nil {
+		names = slices.Collect(maps.Keys(c.dictionary.collations))
+	}
+	for _, file := range c.files(".opt") {
+		if dir, base := path.Split(file); dir != "" && base == "db.opt" {
+			names = append(names, frm.NameOfFile(path.Clean(dir)))
+		}
+	}
+
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "information_schema" }) // only MySQL's dictionary lists it
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
 // CreateDatabase returns the statement that creates a database unless it exists.
 func (c *Catalog) CreateDatabase(name string) string {
 	if c.dictionary != nil {

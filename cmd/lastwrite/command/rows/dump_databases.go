@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 
@@ -12,10 +13,8 @@ import (
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
-	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
 
@@ -60,12 +59,13 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 
 		options := *o
 		options.Tables = patterns[part.Name]
+		options.mayBeEmpty = len(o.Tables) == 0 && !part.IsDropped
 		d := databaseDump{dumpInput: &dumpInput{env: env, options: &options, choice: part.Tables}, name: part.Name}
 		defer d.close()
 
 		d.source, d.plan, err = d.prepare(ctx, args, nil)
-		if _, isEmpty := errors.AsType[unmatchedError](err); isEmpty && len(o.Tables) == 0 {
-			invocation.Printer{Writer: env.Stderr}.Line("The database %s %s, and is left out.", part.Name, prose.Either(part.IsDropped, "is dropped before the point", "has no table"))
+		if _, isEmpty := errors.AsType[unmatchedError](err); isEmpty && len(o.Tables) == 0 && part.IsDropped {
+			invocation.Printer{Writer: env.Stderr}.Line("The database %s is dropped before the point, and is left out.", part.Name)
 		} else if err != nil {
 			return err
 		} else {
@@ -111,6 +111,12 @@ func patternsOfParts(parts []choice.Database, selected []string) map[string][]st
 
 // writeDatabases writes one stream, or a directory for each database.
 func writeDatabases(ctx context.Context, env invocation.Env, all []databaseDump, o *dumpOptions) (err error) {
+	series := dump.NewSeries(o.Out != "")
+	for _, d := range all {
+		d.series = series
+		series.Add(d.name, d.source, d.plan)
+	}
+
 	isComplete := true
 	writeAll := func(place func(databaseDump)) error {
 		for _, d := range all {
@@ -128,17 +134,20 @@ func writeDatabases(ctx context.Context, env invocation.Env, all []databaseDump,
 	case o.List:
 		err = writeAll(func(databaseDump) {})
 	case o.Out != "":
-		err = repair.NewDir(o.Out, func(dir string) error {
-			return writeAll(func(d databaseDump) { d.options.Out = filepath.Join(dir, frm.FileName(d.name)) })
+		var views string
+		err = repair.NewDir(o.Out, func(dir string) (err error) {
+			if err = writeAll(func(d databaseDump) { d.options.Out = filepath.Join(dir, frm.FileName(d.name)) }); err == nil {
+				views, err = series.WriteViews(dir)
+			}
+			return err
 		})
-	default:
-		// The end of one database must not pass for the end of all.
-		script := sqlout.New(env.Stdout, sqlout.MySQL)
-		if err = writeAll(func(d databaseDump) { d.env.Stdout = script }); err == nil {
-			err = script.Finish()
-		} else {
-			_ = script.Abort("the dump is incomplete") // a failed write leaves the output failing too
+		if err == nil && views != "" {
+			invocation.Printer{Writer: env.Stderr}.Line("Load %s after all databases: its views read several of them.", filepath.Join(o.Out, views))
 		}
+	default:
+		err = series.WriteStream(env.Stdout, func(w io.Writer) error {
+			return writeAll(func(d databaseDump) { d.env.Stdout = w })
+		})
 	}
 
 	if err == nil && !isComplete {

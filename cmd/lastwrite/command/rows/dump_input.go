@@ -39,6 +39,7 @@ type dumpInput struct {
 	analysis  *invocation.Analysis // nil for a single file
 	node      *analyze.Node
 	choice    choice.Tables
+	series    *dump.Series // nil unless each database has its own dump
 	closers   []func()
 }
 

@@ -24,7 +24,7 @@ type dumpWriter interface {
 }
 
 func (in *dumpInput) newJob(source *dump.Source) dump.Job {
-	job := dump.Job{Source: source, Format: dump.Format(in.options.Format), CheckInput: in.unchanged, HasUnreadFiles: in.isIncomplete}
+	job := dump.Job{Source: source, Format: dump.Format(in.options.Format), CheckInput: in.unchanged, HasUnreadFiles: in.isIncomplete, Series: in.series}
 	job.Progress = func(table string) dump.Progress { return in.env.Meter.Phase(escape.Text(table)) }
 	return job
 }

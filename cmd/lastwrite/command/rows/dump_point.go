@@ -74,6 +74,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %s\nto read what is there, leave out --until and --into", source.Header.Node, strings.Join(warnings, "\n"))}
 	}
 	backup := source.Backup()
+	backup.MayBeEmpty = o.mayBeEmpty
 	if p := in.choice.Point; p != nil {
 		backup.Position = logs.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
 		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
