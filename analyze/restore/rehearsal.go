@@ -36,6 +36,8 @@ type Rehearsal struct {
 	EndPrepared                  string // the options of a run that ends the prepared transactions, "" if there are none
 
 	Tables, Counted int // that replay.sql looks for, and those of them whose rows it counts
+
+	JudgesValues bool // a value that the server changes before LoadedMark is a fault
 }
 
 // serverFiles is the room that an empty server takes, mostly for its redo log.
@@ -51,19 +53,32 @@ func Rehearse(s analyze.RestoreSource) Rehearsal {
 	x.Loads = prose.Join(run.loading())
 	if !x.IsPhysical {
 		x.Bytes += s.Bytes // the SQL stays until it is loaded
+		x.judgeValues()
 	}
 	return x
 }
 
 // RehearseLoad returns the rehearsal of a restore that is one command of lastwrite. arguments are quoted, and make it print the SQL.
-// Of the source's Set, only the tables count.
+// Of the source's Set, only the tables and the number of transactions count.
 func RehearseLoad(s analyze.RestoreSource, arguments string) Rehearsal {
 	run := rehearsalRun(s)
 	x := run.rehearsal()
 	x.Point, x.From, x.Loads = s.Set.Reaches, s.Set.Sources, "load the databases"
 	x.Prepare = shell.And(shell.Cmd("write_sql "+arguments+" > "+recovery.DecodedSQL), run.appendComparison())
 	x.Bytes += s.Bytes
+
+	// The SQL of a replay reads ROW_COUNT(), which a request for the warnings would reset.
+	if s.Set.Transactions == 0 {
+		x.judgeValues()
+	}
 	return x
+}
+
+// judgeValues makes the client print all warnings. By default a statement keeps only its first ones, and a generated column causes one in each row.
+func (x *Rehearsal) judgeValues() {
+	x.JudgesValues = true
+	x.ServerOptions += " --max-error-count=65535"
+	x.ClientOptions += " --show-warnings"
 }
 
 func rehearsalRun(s analyze.RestoreSource) *restoreRun {
@@ -94,7 +109,7 @@ func (r *restoreRun) rehearsal() Rehearsal {
 	case x.IsPhysical:
 	case r.isMariaDB():
 		x.Programs = []string{installer}
-		x.Initialize = shell.Cmd("initialize_with " + installer + " --skip-test-db")
+		x.Initialize = shell.Cmd("initialize_with " + installer + " --skip-test-db --auth-root-authentication-method=normal")
 	default:
 		x.Initialize = shell.Cmd("initialize_with mysqld --initialize-insecure")
 	}
@@ -104,16 +119,30 @@ func (r *restoreRun) rehearsal() Rehearsal {
 // isCounted is false for a table without rows in the backup: it may be a view, or a MERGE table that shows the rows of others.
 func isCounted(t analyze.KeptTable) bool { return t.Rows > 0 }
 
-// DiffersMark starts each line that the comparison prints.
-const DiffersMark = "lastwrite-differs"
+// These start the lines that the comparison prints.
+const (
+	DiffersMark = "lastwrite-differs" // a difference follows
+	LoadedMark  = "lastwrite-loaded"  // the backup is in the server, and the logs are not
+	LenientMark = "lastwrite-lenient" // the name of a column follows for which an exact dump can cause a warning of truncation
+)
+
+// listLenientColumns finds generated columns, and those of type ENUM, whose error value is dumped as an empty string
+// and stored again with a warning (MariaDB/server sql/field.cc Field_enum::store).
+const listLenientColumns = "SELECT DISTINCT '" + LenientMark + "', column_name FROM information_schema.columns " +
+	"WHERE table_schema NOT IN ('information_schema', 'performance_schema', 'sys', 'mysql') " +
+	"AND (data_type = 'enum' OR extra LIKE '%VIRTUAL%' OR extra LIKE '%STORED%');"
 
 // appendComparison adds the statements that compare the server with the backup. They precede the logs, which change both tables and rows.
 func (r *restoreRun) appendComparison() shell.Code {
-	if !r.isRehearsal || len(r.Set.Tables) == 0 {
+	if !r.isRehearsal {
 		return shell.Code{}
 	}
 
-	statements := append([]string{"SET NAMES utf8mb4;"}, analyze.Gather(r.Set.Tables, comparisonOf)...)
+	statements := []string{"SET NAMES utf8mb4;", "SELECT '" + LoadedMark + "';"}
+	if len(r.backups) == 0 {
+		statements = append(statements, listLenientColumns)
+	}
+	statements = append(statements, analyze.Gather(r.Set.Tables, comparisonOf)...)
 	return shell.Cmd(`printf '%s\n'`).With(lists.Map(statements, recovery.Quote)...).With(">> " + recovery.DecodedSQL)
 }
 

@@ -33,11 +33,14 @@ const header = `#!/bin/sh
 # socket there, reads every table, and removes everything. It needs no root,
 # reads no option file, and changes neither the backups nor another server.
 #
-#   sh rehearse.sh [--keep] [--dir DIR] [--keys FILE] [-- SERVER_OPTION...]
+#   sh rehearse.sh [--keep] [--dir DIR] [--keys FILE] [--query SQL]
+#                  [--metrics FILE] [-- SERVER_OPTION...]
 #
-#   --keep   leaves the server running, and prints how to connect and to end it
-#   --dir    has the private directory (default: $TMPDIR, or /var/tmp)
-#   --keys   is the key file of an encrypted backup, if it has moved
+#   --keep     leaves the server running, and prints how to connect and to end it
+#   --dir      has the private directory (default: $TMPDIR, or /var/tmp)
+#   --keys     is the key file of an encrypted backup, if it has moved
+#   --query    must return rows, none of which starts with 0, NULL or ''
+#   --metrics  receives the result in the text format of Prometheus
 #
 # Exit status: 0 all held, 1 the restore failed, 3 wrong usage, 4 it cannot run here.
 
@@ -55,7 +58,10 @@ func Script(r restore.Rehearsal, o Origin) []byte {
 		{"server", r.Server}, {"client", r.Client}, {"programs", strings.Join(r.Programs, " ")},
 		{"needed_kib", fmt.Sprint(r.Bytes >> 10)}, {"needed_space", prose.Size(r.Bytes)},
 		{"server_options", r.ServerOptions}, {"client_options", r.ClientOptions}, {"end_prepared", r.EndPrepared},
-		{"loads", r.Loads}, {"compared", describeComparison(r)}, {"differs_mark", restore.DiffersMark},
+		{"loads", r.Loads}, {"compared", describeComparison(r) + describeValues(r)}, {"differs_mark", restore.DiffersMark},
+		{"loaded_mark", restore.LoadedMark}, {"lenient_mark", restore.LenientMark},
+		{"origin_of_sql", prose.Either(r.Copy.IsEmpty(), "the SQL that lastwrite dump has written from the backup", "the backup's SQL")},
+		{"failed_preparation", describeFailedPreparation(r)},
 		{"read_tables_sql", tableread.SQL},
 	} {
 		fmt.Fprintf(&b, "%s=%s\n", setting[0], shell.Quote(setting[1]))
@@ -75,6 +81,17 @@ func define(name string, code shell.Code) shell.Definition {
 		code = shell.Cmd(":")
 	}
 	return shell.Definition{Name: name, Code: name + "() {\n" + code.Block() + "\n}"}
+}
+
+func describeFailedPreparation(r restore.Rehearsal) string {
+	if r.Copy.IsEmpty() {
+		return "lastwrite dump cannot write all of the backup as SQL."
+	}
+	return "the backup cannot be prepared, or has changed since this script was written."
+}
+
+func describeValues(r restore.Rehearsal) string {
+	return prose.If(!r.IsPhysical && !r.JudgesValues, " Truncated values were not looked for, because lastwrite dump joins the rows with the logs.")
 }
 
 // describeComparison says what the script has found if the comparison with the backup has passed.

@@ -6,7 +6,7 @@ refuse() {
 }
 
 usage() {
-	printf 'rehearse.sh: %s\nusage: sh rehearse.sh [--keep] [--dir DIR] [--keys FILE] [-- SERVER_OPTION...]\n' "$*" >&2
+	printf 'rehearse.sh: %s\nusage: sh rehearse.sh [--keep] [--dir DIR] [--keys FILE] [--query SQL] [--metrics FILE] [-- SERVER_OPTION...]\n' "$*" >&2
 	exit 3
 }
 
@@ -16,6 +16,32 @@ show_log() { tail -n "$2" "$1" | cut -c 1-300 | tr -d '\000-\010\013-\037\177' |
 failed() {
 	printf 'FAILED: %s\n' "$*"
 	exit 1
+}
+
+# blame LOG FAILURE ends with status 4 if the messages or the server's log show a fault of this machine, and otherwise with 1.
+# The numbers are those of sql/share/errmsg-utf8.txt in MariaDB/server, which MySQL shares.
+blame() {
+	has_message "$1" 'No space left on device|Disk quota exceeded|is full$' && refuse "$parent is full. Name another directory with --dir"
+	has_message "$1" 'Cannot allocate memory|^ERROR (1037|1041) ' && refuse "this machine has too little memory"
+	has_message "$1" 'Too many open files' && refuse "the limit of open files is too low. Raise it with ulimit -n"
+	has_message "$1" '^tar: .*: Permission denied$' && refuse "this user cannot read the backup"
+	has_message "$1" '^ERROR (1126|1286|1524) ' && refuse "the backup needs a plugin that is not loaded. Add: -- --plugin-load-add=NAME"
+	has_message "$1" '^ERROR (2002|2006|2013) ' && sleep 1 # the client can notice the end of the server before the shell does
+	was_killed && refuse "the server was killed, as happens when memory runs out"
+	failed "$2"
+}
+
+has_message() { grep -Eaqs "$2" "$1" "$work/server.log"; }
+
+# was_killed reports whether the server has ended by SIGKILL. After a crash, its status would be that of another signal.
+was_killed() {
+	[ -z "$pid" ] || grep -qs '^State:[[:space:]]*[^ZX[:space:]]' "/proc/$pid/status" || await_server
+	[ "$server_status" = 137 ]
+}
+
+await_server() {
+	wait "$pid" 2>/dev/null
+	server_status=$? pid=''
 }
 
 # Requirements
@@ -39,6 +65,7 @@ require_release() {
 	[ -z "$is_physical" ] && [ "$oldest" = "$release" ] ||
 		refuse "the backup needs $product $release, and $server is $found. Put the right programs first in PATH"
 	echo "The backup is of $product $release, and this server is $found: the result holds for $found."
+	release_hint=" The cause may be the newer release: rehearse with $release too."
 }
 
 require_space() {
@@ -67,7 +94,6 @@ kill_tree() {
 }
 
 clean_up() {
-	trap '' HUP INT TERM
 	for process in $task $pid; do
 		kill_tree "$process"
 		wait "$process"
@@ -77,6 +103,34 @@ clean_up() {
 	for directory in "$work" "$sockets"; do
 		[ -z "$directory" ] || { chmod -R u+rwX "$directory" && rm -rf "$directory"; }
 	done
+}
+
+# write_metrics STATUS replaces the file at once, because a collector may read it at any time, and as another user.
+write_metrics() {
+	[ -n "$metrics" ] || return 0
+	label=$(printf '%s' "${metrics##*/}" | sed 's/[.]prom$//' | LC_ALL=C tr -c 'A-Za-z0-9._-' _)
+	draft=$(mktemp "$metrics.XXXXXX") && {
+		gauge status "The exit status of the rehearsal: 0 passed, 1 failed, any other did not finish." "$1"
+		gauge timestamp_seconds "When the rehearsal ended." "$(date +%s)"
+		[ "$1" != 0 ] || gauge restore_seconds "How long the restore took." "${recovery_time% s}"
+	} >"$draft" && chmod 644 "$draft" && mv -f "$draft" "$metrics"
+}
+
+can_replace() { [ -w "${1%/*}/" ] && { [ -f "$1" ] || [ ! -e "$1" ]; }; }
+
+gauge() {
+	name=lastwrite_rehearsal_$1
+	printf '# HELP %s %s\n# TYPE %s gauge\n%s{rehearsal="%s"} %s\n' "$name" "$2" "$name" "$name" "$label" "$3"
+}
+
+# finish runs at every exit.
+finish() {
+	status=$?
+	trap '' HUP INT TERM PIPE
+	if [ -n "$is_kept" ] && [ "$status" != 130 ]; then keep_server; else clean_up; fi
+
+	write_metrics "$status" || [ "$status" != 0 ] || refuse "$metrics cannot be written"
+	exit "$status"
 }
 
 # Phases
@@ -93,10 +147,8 @@ phase() {
 	printf '  %-52s %9s\n' "$heading" "$(seconds_since "$began")"
 }
 
-# attempt FAILURE COMMAND... runs a command in the background, so that a signal need not wait for it.
-attempt() {
-	failure=$1
-	shift
+# succeeds COMMAND... runs a command in the background, so that a signal need not wait for it. It shows the messages of a failure.
+succeeds() {
 	"$@" >"$work/output" 2>"$work/errors" &
 	task=$!
 	wait "$task" && task='' && return
@@ -105,8 +157,14 @@ attempt() {
 	[ ! -e "$work/refusal" ] || refuse "$(cat "$work/refusal")"
 	cat "$work/output" "$work/errors" >"$work/messages"
 	show_log "$work/messages" 12
-	! grep -qs 'No space left on device\|is full$' "$work/messages" "$work/server.log" || refuse "$parent is full. Name another directory with --dir"
-	failed "$failure"
+	return 1
+}
+
+# attempt FAILURE COMMAND... ends the rehearsal if a command fails.
+attempt() {
+	failure=$1
+	shift
+	succeeds "$@" || blame "$work/messages" "$failure"
 }
 
 root() { "$@"; }
@@ -164,18 +222,20 @@ initialize_with() {
 	"$program" --no-defaults --datadir="$work/data" --tmpdir="$TMPDIR" $as_root "$@"
 }
 
+initialize_server() { succeeds initialize || refuse "no empty server can be initialized. The backup was not tested"; }
+
 # The server
 
 # run_server puts the private paths last, so that no other option overrides them. Without grant tables, no password of
 # the backup is needed, and no plugin that it has installed is loaded. Only the owner can reach the socket.
 run_server() {
 	# shellcheck disable=SC2086 # lists of options
-	exec "$server" --defaults-file="$work/my.cnf" "$@" $server_options $as_root --skip-grant-tables --skip-symbolic-links \
+	exec "$server" --defaults-file="$work/my.cnf" "$@" $server_options $as_root $grants --skip-symbolic-links \
 		--loose-persisted-globals-load=OFF --datadir="$work/data" --tmpdir="$TMPDIR" --secure-file-priv="$TMPDIR" \
 		--socket="$socket" --pid-file="$work/pid" --log-error="$work/server.log"
 }
 
-ask() { env -u MYSQL_PWD MYSQL_TEST_LOGIN_FILE=/dev/null "$client" --no-defaults -uroot --protocol=socket -S "$socket" "$@"; }
+ask() { env -u MYSQL_PWD MYSQL_TEST_LOGIN_FILE=/dev/null "$client" --no-defaults -u"$account" --protocol=socket -S "$socket" "$@"; }
 
 start_server() {
 	: >server.log
@@ -184,24 +244,55 @@ start_server() {
 
 	until [ -S "$socket" ] && ask -e 'DO 1' 2>/dev/null; do
 		if ! kill -0 "$pid" 2>/dev/null; then
-			pid=''
-			grep -i error server.log >messages || cp server.log messages
-			show_log messages 8
-			failed "the server does not start on the restored files."
+			explain_failed_start
 		fi
 		sleep 0.1
 	done
 }
 
+explain_failed_start() {
+	await_server
+	grep -i error server.log >messages || cp server.log messages
+	show_log messages 8
+
+	! grep -Eiq 'unknown (variable|option) |error while setting value' messages || refuse "the server rejects an option"
+	[ -n "$is_physical" ] || [ -e loaded ] || refuse "an empty server does not start. The backup was not tested"
+	blame messages "the server does not start on the restored files."
+}
+
+# first_start leaves a server that accepts CREATE EVENT, which needs the grant tables (MariaDB/server sql/events.cc Events::init).
+# No event runs: every start has --event-scheduler=OFF after the options of the user.
 first_start() {
+	[ -n "$is_physical" ] || grants='' # the new root has no password
+
 	# Its status depends on the plugins. If it has not ended the prepared transactions, the next start fails.
 	# shellcheck disable=SC2086
 	[ -z "$end_prepared" ] || (run_server "$@" $end_prepared) </dev/null >server.log 2>&1
 	start_server "$@"
+
+	if [ -n "$is_physical" ] && [ "$product" = MariaDB ] && may_replay_events; then
+		attempt "the server cannot use the accounts of the backup." borrow_account
+		grants='' account=lastwrite_rehearsal
+		restart_server "$@"
+	fi
+}
+
+may_replay_events() { LC_ALL=C grep -av '^#' replay.sql | LC_ALL=C grep -aqiw event; }
+
+# borrow_account replaces the unknown passwords of a physical backup. It hides the installed plugins, which could open connections.
+borrow_account() {
+	ask -e 'CREATE TABLE mysql.lastwrite_plugin AS SELECT * FROM mysql.plugin; DELETE FROM mysql.plugin; FLUSH PRIVILEGES;
+		CREATE USER lastwrite_rehearsal@localhost; GRANT ALL ON *.* TO lastwrite_rehearsal@localhost WITH GRANT OPTION'
+}
+
+return_account() {
+	ask -e 'INSERT INTO mysql.plugin SELECT * FROM mysql.lastwrite_plugin; DROP TABLE mysql.lastwrite_plugin; DROP USER lastwrite_rehearsal@localhost'
 }
 
 restart_server() {
-	kill "$pid" && wait "$pid" || failed "the server did not shut down cleanly."
+	kill "$pid" 2>/dev/null
+	await_server
+	[ "$server_status" = 0 ] || blame server.log "the server did not shut down cleanly."
 	start_server "$@"
 }
 
@@ -211,13 +302,47 @@ load() {
 	roll_back_xa || return
 	# shellcheck disable=SC2086
 	{ echo 'FLUSH PRIVILEGES;' && LC_ALL=C sed -E 's/^START (ALL )?(SLAVE|REPLICA)S?;$//' replay.sql || echo 'SIGNAL SQLSTATE "45000";'; } |
-		ask -NB $client_options >loaded
+		{ ask -NB $client_options && touch accepted; } | condense_output >loaded
+	[ -e accepted ] && { [ "$account" = root ] || return_account; }
+}
+
+# condense_output keeps the lines of the comparison, and counts for each column the values that the server has changed: a dump turns
+# the strict mode off. The count ends where the logs begin, because their statements had the same warnings on the source.
+# A warning names no table, and can quote a value.
+condense_output() {
+	LC_ALL=C awk -F '\t' -v differs="$differs_mark" -v loaded="$loaded_mark" -v lenient="$lenient_mark" '
+		$1 == differs { print }
+		$1 == lenient { is_lenient[$2] = 1 }
+		$1 == loaded { print; is_loaded = 1 }
+		!is_loaded && /^Warning .Code (1263|1264|1265|1292|1366|1406).: .* at row [0-9]+$/ {
+			sub(/. at row [0-9]+$/, "")
+			if (sub(/.* column (`.*`[.]`|.)/, "")) changed[$0]++
+		}
+		END {
+			for (column in changed)
+				print (column in is_lenient ? lenient : differs) "\tcolumn " column ": the server truncated or replaced " changed[column] " of its values"
+		}'
+}
+
+load_backup() {
+	succeeds load && return
+	if grep -qs "^$loaded_mark" loaded; then
+		compare_with_backup
+		blame messages "the backup was loaded, but the server refuses the statements after it, such as those of the logs.$release_hint"
+	fi
+	blame messages "the server refuses $origin_of_sql.$release_hint"
 }
 
 compare_with_backup() {
-	sed -n "s/^$differs_mark	//p" loaded | tr '\t' ' ' >messages
-	[ -s messages ] || return 0
-	show_log messages 20
+	sed -n "s/^$lenient_mark	//p" loaded >columns
+	if [ -s columns ]; then
+		echo "Not judged, because the server says the same of an empty ENUM value, and of a generated column:"
+		show_log columns 20
+	fi
+
+	sed -n "s/^$differs_mark	//p" loaded | tr '\t' ' ' >differences
+	[ -s differences ] || return 0
+	show_log differences 20
 	failed "the restored tables differ from the backup."
 }
 
@@ -226,6 +351,18 @@ read_once() { ask -NBe "$read_tables_sql" >checksums && has_all_checksums <check
 # read_tables reads twice if it must: Aria adopts a table from another server at its first use, which then has no checksum
 # (MariaDB/server storage/maria/ha_maria.cc, "Zerofilling moved table"). A damaged table fails both times.
 read_tables() { read_once >/dev/null || read_once; }
+
+# run_query prints no row, because the output may be mailed.
+run_query() {
+	if ! succeeds ask_query; then
+		! grep -q '^ERROR \(1046\|1064\) ' messages || usage "--query needs valid SQL, with the database before each table"
+		blame messages "the server refuses your query."
+	fi
+	awk -F '\t' '$1 ~ /^(NULL|-?[0.]*)$/ { is_false = 1 } END { exit is_false || !NR }' answer ||
+		failed "your query returns no row, or one that starts with 0, NULL or an empty value."
+}
+
+ask_query() { ask -NB --default-character-set=utf8mb4 -e "$query" >answer; }
 
 # keep_server hands the server and its directories over to a script that ends them.
 keep_server() {
@@ -241,24 +378,28 @@ while grep -qsF "$(cat sockets)" "/proc/$pid/cmdline"; do
 done
 rm -rf "$(cat sockets)" "$PWD"
 END
-	trap - EXIT
 	printf '\nThe server keeps running. To connect:\n  %s --no-defaults -uroot -S %s\n' "$client" "$socket"
 	printf "To end it, and remove its files:\n  sh '%s/end.sh'\n" "$(printf '%s' "$work" | sed "s/'/'\\\\''/g")"
 }
 
 main() {
 	parent=${TMPDIR:-/var/tmp} keeps='' keys='' work='' sockets='' task='' pid='' as_root=''
+	query='' metrics='' is_kept='' server_status='' release_hint='' grants=--skip-grant-tables account=root
 	while [ $# -gt 0 ]; do
 		case $1 in
 		--keep) keeps=yes ;;
 		--dir) parent=${2:-} && [ -d "$parent" ] && shift || usage "--dir needs a directory" ;;
 		--keys) [ -r "${2:-}" ] && keys=$(readlink -f "$2") && shift || usage "--keys needs a readable file" ;;
+		--query) [ -z "$query" ] && query=${2:-} && [ -n "$query" ] && shift || usage "--query needs SQL, and can be given once" ;;
+		--metrics) metrics=$(readlink -f -- "${2:-}") && can_replace "$metrics" && shift || usage "--metrics needs a file in a writable directory" ;;
 		--) shift && break ;;
 		*) usage "unknown argument: $1" ;;
 		esac
 		shift
 	done
 
+	trap finish EXIT
+	trap 'exit 130' HUP INT TERM PIPE
 	PATH=$PATH:/usr/sbin:/usr/libexec
 	[ -r /proc/uptime ] || refuse "a rehearsal needs Linux"
 	[ "$(id -u)" != 0 ] || as_root=--user=root
@@ -268,26 +409,25 @@ main() {
 	require_space
 
 	umask 077
-	trap clean_up EXIT
-	trap 'exit 130' HUP INT TERM PIPE
 	create_directories
 	cd "$work" || exit 4
 
 	printf 'Rehearsing the restore to %s\n' "$point"
 	started=$(now)
 	[ -n "$lastwrite" ] || phase "copy the backup" attempt "the backup cannot be copied." copy_from_origin
-	phase "prepare the copy" attempt "the backup cannot be prepared, or has changed since this script was written." prepare
-	[ -n "$is_physical" ] || phase "initialize a server" attempt "no empty server can be initialized." initialize
+	phase "prepare the copy" attempt "$failed_preparation" prepare
+	[ -n "$is_physical" ] || phase "initialize a server" initialize_server
 	phase "start the server" first_start "$@"
-	phase "${loads:-look for the tables}" attempt "the server refuses the backup's SQL." load
+	phase "${loads:-look for the tables}" load_backup
 	compare_with_backup
+	grants=--skip-grant-tables account=root
 	phase "restart the server" restart_server "$@"
 	recovery_time=$(seconds_since "$started")
 
 	# Whoever wants the rows can still use the other tables.
-	[ -z "$keeps" ] || trap keep_server EXIT
-	[ -z "$keeps" ] || trap 'trap clean_up EXIT; exit 130' HUP INT TERM PIPE
+	is_kept=$keeps
 	phase "read all tables" attempt "not all tables can be read. If one needs a plugin, add: -- --plugin-load-add=NAME" read_tables
+	[ -z "$query" ] || phase "run your query" run_query
 
 	printf 'OK: the backup was restored in %s, and all %s tables of the server can be read.\n%s\n' "$recovery_time" "$(wc -l <checksums)" "$compared"
 }

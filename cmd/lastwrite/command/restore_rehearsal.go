@@ -146,6 +146,9 @@ func rehearseDatabases(parts []choice.Database, paths []string, until string) (r
 		Reaches: newest.Source.String(), Tables: analyze.Gather(parts, unchangedTables),
 		Sources: "the dumps of " + prose.JoinFirst(lists.Map(parts, func(p choice.Database) string { return p.Name }), prose.MostNamed),
 	}
+	for _, p := range parts {
+		source.Set.Transactions = max(source.Set.Transactions, p.Source.Replay.Transactions)
+	}
 	return restore.RehearseLoad(source, dumpArguments(parts, false, paths, until)), nil
 }
 

@@ -42,14 +42,14 @@ func newRehearsal(t *testing.T, name string) rehearsal {
 	return r
 }
 
-func (r rehearsal) command() *exec.Cmd {
-	return exec.CommandContext(r.Context(), "sh", r.script, "--dir", r.parent)
+func (r rehearsal) command(options ...string) *exec.Cmd {
+	return exec.CommandContext(r.Context(), "sh", append([]string{r.script, "--dir", r.parent}, options...)...)
 }
 
 // expect runs the script, which must leave nothing behind whatever its result is.
-func (r rehearsal) expect(status int, text string) {
+func (r rehearsal) expect(status int, text string, options ...string) {
 	r.Helper()
-	run := r.command()
+	run := r.command(options...)
 	out, _ := run.CombinedOutput()
 	if strings.Contains(string(out), "Put the right programs first") && status != 4 {
 		r.Skipf("%s", out)
