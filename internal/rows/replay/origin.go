@@ -108,6 +108,7 @@ func (o Origin) checks(isExempt, reason string) []string {
 		accept("TRUE", "GTID_SUBSET("+quoteText(o.GTID)+", @@GLOBAL.gtid_executed)")
 	case !o.IsMySQL && o.Log != "":
 		accept("@@log_bin", o.mariaDBCondition()) // without a log, the statement cannot be prepared
+		checks = append(checks, o.checksBehindLargeEvent()...)
 	}
 
 	// The server prints an invalid setting up to its first comma.
@@ -126,29 +127,68 @@ func prepared(expression string) []string {
 // mariaDBCondition asks for the position itself, because unrelated servers all have server_id 1 and count the same GTIDs.
 // BINLOG_GTID_POS is NULL if the log is missing, or no event starts there (measured with MariaDB 10.11).
 func (o Origin) mariaDBCondition() string {
-	state := fmt.Sprintf("BINLOG_GTID_POS(%s, %d)", quoteText(o.Log), o.End)
-	gtid := o.firstGTID()
-	var domain, author uint32
-	var number uint64
-	if _, err := fmt.Sscanf(gtid, "%d-%d-%d", &domain, &author, &number); err != nil {
-		return state + " IS NOT NULL"
+	hasGTID, writer := o.reachedGTID()
+	switch {
+	case hasGTID == "":
+		return o.stateAtEnd() + " IS NOT NULL"
+	case o.hasOnlyGTID():
+		return hasGTID
 	}
 
 	// The writer's primary, or its promoted replica, has the transaction at another position.
-	reached := fmt.Sprintf("REGEXP_SUBSTR(CONCAT(',', @@gtid_binlog_state, ',', @@gtid_slave_pos), '(?<=,%d-%d-)[0-9]+')", domain, author)
-	hasGTID := fmt.Sprintf("CAST(CONCAT('0', %s) AS UNSIGNED) >= %d", reached, number)
-	if o.hasOnlyGTID() {
-		return hasGTID
+	return fmt.Sprintf("FIND_IN_SET(%s, %s) OR @@server_id <> %d AND %s", quoteText(o.firstGTID()), o.stateAtEnd(), writer, hasGTID)
+}
+
+func (o Origin) stateAtEnd() string {
+	return fmt.Sprintf("BINLOG_GTID_POS(%s, %d)", quoteText(o.Log), o.End)
+}
+
+// reachedGTID returns the condition that MariaDB has counted up to the GTID, "" if there is none, and the ID of the server that wrote the log.
+func (o Origin) reachedGTID() (condition string, writer uint32) {
+	var domain, author uint32
+	var number uint64
+	if _, err := fmt.Sscanf(o.firstGTID(), "%d-%d-%d", &domain, &author, &number); err != nil {
+		return "", o.ServerID
 	}
-	return fmt.Sprintf("FIND_IN_SET(%s, %s) OR @@server_id <> %d AND %s", quoteText(gtid), state, cmp.Or(o.ServerID, author), hasGTID)
+
+	reached := fmt.Sprintf("REGEXP_SUBSTR(CONCAT(',', @@gtid_binlog_state, ',', @@gtid_slave_pos), '(?<=,%d-%d-)[0-9]+')", domain, author)
+	return fmt.Sprintf("CAST(CONCAT('0', %s) AS UNSIGNED) >= %d", reached, number), cmp.Or(o.ServerID, author)
+}
+
+// checksBehindLargeEvent is a second proof for MariaDB. BINLOG_GTID_POS reads the log from its start, and is NULL after an event above
+// max_allowed_packet (MariaDB/server sql/sql_repl.cc gtid_state_from_pos, sql/log_event.cc Log_event::read_log_event). SHOW seeks instead.
+// If the function is NULL although events start at both ends of the transaction, only such an event explains that.
+func (o Origin) checksBehindLargeEvent() []string {
+	if !o.hasQueryableState() {
+		return nil
+	}
+
+	conditions := []string{o.stateAtEnd() + " IS NULL"}
+	hasGTID, writer := o.reachedGTID()
+	if hasGTID != "" {
+		conditions = append(conditions, hasGTID)
+	}
+	if writer > 0 {
+		conditions = append(conditions, fmt.Sprintf("@@server_id = %d", writer))
+	}
+
+	// An error of SHOW ends the block before the server is accepted.
+	block := fmt.Sprintf("BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION DO 0; IF %s THEN %s%s; SET @lastwrite_is_source = TRUE; END IF; END",
+		strings.Join(conditions, " AND "), prose.If(o.Start > 0, "%s; ", o.showEvent(o.Start)), o.showEvent(o.End))
+	applies := fmt.Sprintf("NOT @lastwrite_is_source AND @@log_bin AND @@max_allowed_packet < %d AND (FALSE /*M! OR TRUE */)", o.End)
+	return prepared("IF(" + applies + ", " + quoteText(block) + ", 'DO 0')")
+}
+
+func (o Origin) showEvent(offset int64) string {
+	name := "'" + strings.NewReplacer(`\`, `\\`, "'", "''").Replace(o.Log) + "'" // SHOW takes no other form of literal
+	return fmt.Sprintf("SHOW BINLOG EVENTS IN %s FROM %d LIMIT 1", name, offset)
 }
 
 // eventChecks is for a position without GTIDs, where no function reads a log. SHOW fails if the log is missing, or no event starts
 // at the offset (measured with MySQL 8.4). Its error cannot have our text, so that is printed first.
 func (o Origin) eventChecks(isExempt, reason string) []string {
 	hint := "lastwrite: an error of SHOW BINLOG EVENTS means that " + reason
-	name := "'" + strings.NewReplacer(`\`, `\\`, "'", "''").Replace(o.Log) + "'" // SHOW takes no other form of literal
-	show := fmt.Sprintf("SHOW BINLOG EVENTS IN %s FROM %d LIMIT 1", name, cmp.Or(o.Start, o.End))
+	show := o.showEvent(cmp.Or(o.Start, o.End))
 	return append([]string{"SELECT " + quoteText(hint) + " AS note FROM DUAL WHERE NOT (" + isExempt + ")"},
 		prepared("IF("+isExempt+", 'DO 0', "+quoteText(show)+")")...)
 }
