@@ -69,6 +69,7 @@ type StagedUndo struct {
 	Rows     int64    `json:"staged_rows"` // of the backup, which the load inserts into its staging tables
 	Spare    string   `json:"-"`           // the command that writes the tables for a spare server; "" unless they are large
 	MayFire  bool     `json:"-"`           // the tables have triggers, which the operator may let fire
+	IsGalera bool     `json:"-"`           // the files show that the server is a node of Galera
 
 	Later     shapes.Later `json:"later"`
 	Conflicts int64        `json:"conflicts"` // the rows for which the row events show a later change

@@ -186,13 +186,15 @@ func printStagedUndo(p invocation.Printer, s *handback.UndoSummary, file func(na
 	} else if s.EndsWithError() {
 		printPartialLoad(p, "undo")
 	}
-	para(p, 0, "On Galera, if the load ends with ERROR 1213, continue with %s.", file(handback.RetryFile))
+	if s.Staged.IsGalera {
+		para(p, 0, "On Galera, if the load ends with ERROR 1213, continue with %s.", file(handback.RetryFile))
+	}
 	p.Line("Run this once, as an account with all privileges. Applications may keep writing.")
 }
 
 func printCost(p invocation.Printer, staged *handback.StagedUndo) {
 	para(p, 0, "Cost: the server inserts %s of the backup into staging tables, however few rows the mistake changed, and replays the logs on them. "+
-		"Its binary log gets all that, and so do its replicas and the other Galera nodes.", prose.Count(staged.Rows, "row"))
+		"Its binary log gets all that, and so do its replicas%s.", prose.Count(staged.Rows, "row"), prose.If(staged.IsGalera, " and the other Galera nodes"))
 	if staged.Spare != "" {
 		para(p, 0, "To spare it that, load the output of this command on another server, and copy only the damaged rows back. "+
 			"You then have to check for later writes yourself:")

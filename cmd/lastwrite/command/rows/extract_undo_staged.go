@@ -201,7 +201,8 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(),
 		Warnings: slices.Concat(summary.Header.Warnings, plan.Unfollowed()),
 		Later:    later, Rewritten: plan.Rewritten(), Retry: summary.Retry,
-		MayFire: len(plan.Triggers()) > 0 && plan.TriggersWriteTables() == "",
+		MayFire:  len(plan.Triggers()) > 0 && plan.TriggersWriteTables() == "",
+		IsGalera: u.logs.AreOfNode || plan.Origin.Cluster != "" || in.choice.Dump != nil && in.choice.Dump.Summary.IsGalera,
 	}, notes)
 	for _, table := range summary.Tables {
 		staged.Staged.Rows += table.Rows
