@@ -218,21 +218,13 @@ func (t *innodbTable) scan(ctx context.Context, areSuperseded bool, encode encod
 // ignores and prints the rows that only a collation or a prefix makes equal.
 func (t *innodbTable) writeSQL(ctx context.Context, out *output, columns []tables.Column, progress func(int64)) (*tables.Result, error) {
 	isLenient := t.IsInDoubt() && !t.catalog.IsUnverified || len(t.superseded) > 0
-	insert := t.insertStatement(columns, isLenient)
-	longest := 0
+	w := &inserter{out: out, head: t.insertStatement(columns, isLenient), isLenient: isLenient}
 	encode := func(text []byte, row *tables.Row) ([]byte, error) {
-		return row.AppendSQL(append(text, ",\n"...), columns)
+		return row.AppendSQL(append(text, rowStart...), columns)
 	}
-	result, err := t.scan(ctx, false, encode, func(chunk []byte) error {
-		longest = max(longest, len(insert)+len(chunk))
-		out.sql("%s", insert)
-		err := out.writeChunk(chunk[len(","):])
-		out.sql(";\n%s", prose.If(isLenient, "SHOW WARNINGS;\n"))
-		out.countError()
-		return err
-	}, progress)
-	if err == nil && longest >= defaultPacketLimit {
-		result.Notes = append(result.Notes, fmt.Sprintf("to load it, client and server need a max_allowed_packet of %dM", longest>>20+2))
+	result, err := t.scan(ctx, false, encode, w.writeChunk, progress)
+	if err == nil && w.note() != "" {
+		result.Notes = append(result.Notes, w.note())
 	}
 	return result, err
 }

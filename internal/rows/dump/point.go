@@ -127,7 +127,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	summary.Header.Notes = append(summary.Header.Notes, j.notes(counts)...)
 	if encoded := counts.LongestEvent/3*4 + 1<<16; encoded >= defaultPacketLimit {
-		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", encoded>>20+2))
+		summary.Header.Notes = append(summary.Header.Notes, fmt.Sprintf("To load it, client and server need a max_allowed_packet of %dM.", packetFor(encoded)))
 	}
 	return summary, j.end(out, summary)
 }
