@@ -25,6 +25,8 @@ type Tables struct {
 	SkipsFile func(file string) bool
 	// Through is a place after the target, up to which Point continues with the backup of the target. It is zero for none.
 	Through logs.Offset
+	// NeedsWhole leaves out the dumps of a part of the server. It needs a target.
+	NeedsWhole bool
 	// OnlyLists says that no row is read, so that a complete backup can stand in for a newer one without a question.
 	OnlyLists bool
 
@@ -33,6 +35,8 @@ type Tables struct {
 	Refusal string          // why there is no source
 	// Shortfall says why Point is not the target, "" if it is.
 	Shortfall string
+
+	Relatives Relatives // zero unless Through is set, and Dump has only a part of its server
 
 	Source  *backups.Point    // at the target, or else the backup itself; nil if the source is a node
 	IsNamed bool              // the user has asked for that very backup
@@ -197,7 +201,11 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 		isCandidate := isWanted && (isReadable(b) || isLastResort)
 		return isCandidate && (!b.IsGood() || c.isUsable(ctx, b))
 	})
-	resolved := f.Resolve(ctx, backups.Need{Tables: t.Matches, Accepts: func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && isReadable(b) }})
+	accepts := func(b *backups.Backup) bool {
+		isWantedKind := !t.NeedsWhole || b.IsOfWholeServer()
+		return isWantedKind && b.IsGood() && !b.IsSchemaOnly() && isReadable(b)
+	}
+	resolved := f.Resolve(ctx, backups.Need{Tables: t.Matches, Accepts: accepts})
 	switch {
 	case resolved.Refusal != nil:
 		return nil, resolved.Refusal
@@ -225,6 +233,9 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	}
 	if b.Kind == backups.Dump {
 		t.Dump = b
+		if t.Shortfall == "" && t.Through.Log != "" {
+			t.findRelatives(ctx, f, accepts)
+		}
 		return c.finish(ctx)
 	}
 	f.Release([]*backups.Backup{b})

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
@@ -72,6 +73,7 @@ type Entry struct {
 	describe     func() *pointintime.BackupTable      // nil for SQLite
 	constraints  []definition                         // follow all tables
 	isUnsafe     bool                                 // a client could misread its definition, so it cannot be opened
+	position     logs.Offset                          // see SetPosition
 }
 
 // A definition is a statement, and the function that returns the SQL which runs one like it under its settings.

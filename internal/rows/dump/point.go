@@ -29,6 +29,7 @@ func (s *Source) Backup() *pointintime.Backup {
 	b := &pointintime.Backup{Name: s.Header.Node, Databases: s.databases, CollationOf: s.collationOf, IsComplete: s.hasEntireServer}
 	for _, e := range s.Tables {
 		t := e.describe()
+		t.Position = e.position
 		b.Tables = append(b.Tables, t)
 		b.IsComplete = b.IsComplete && t.Statements != nil
 	}

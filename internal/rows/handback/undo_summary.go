@@ -62,14 +62,15 @@ type UndoSummary struct {
 
 // A StagedUndo compares copies of the tables from just before and just after the selected transactions.
 type StagedUndo struct {
-	Backup   string   `json:"backup"`
-	Tables   []string `json:"tables"`
-	Results  string   `json:"results"` // the database in which the load records what it did
-	Warnings []string `json:"warnings"`
-	Rows     int64    `json:"staged_rows"` // of the backup, which the load inserts into its staging tables
-	Spare    string   `json:"-"`           // the command that writes the tables for a spare server; "" unless they are large
-	MayFire  bool     `json:"-"`           // the tables have triggers, which the operator may let fire
-	IsGalera bool     `json:"-"`           // the files show that the server is a node of Galera
+	Backup       string   `json:"backup"`
+	OtherBackups []string `json:"other_backups,omitempty"` // the dumps of child tables
+	Tables       []string `json:"tables"`
+	Results      string   `json:"results"` // the database in which the load records what it did
+	Warnings     []string `json:"warnings"`
+	Rows         int64    `json:"staged_rows"` // of the backup, which the load inserts into its staging tables
+	Spare        string   `json:"-"`           // the command that writes the tables for a spare server; "" unless they are large
+	MayFire      bool     `json:"-"`           // the tables have triggers, which the operator may let fire
+	IsGalera     bool     `json:"-"`           // the files show that the server is a node of Galera
 
 	Later     shapes.Later `json:"later"`
 	Conflicts int64        `json:"conflicts"` // the rows for which the row events show a later change

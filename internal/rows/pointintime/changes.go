@@ -121,7 +121,7 @@ func (w *changeWriter) Event(e *binlog.Event, g *logs.EventGroup) error {
 
 	m, _ := w.maps.follow(e) // Trace has refused malformed events
 	switch {
-	case w.context.Add(e), w.schema.uncommitted[g.Start]:
+	case w.context.Add(e), w.schema.uncommitted[g.Start], w.schema.dumped[w.event]:
 	case m != nil && w.hasRows(w.current[m.name()]):
 		w.writeRows(e, m, w.hasRows(current.checkedFor...))
 		w.addToBatch(e, g)

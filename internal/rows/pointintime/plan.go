@@ -55,6 +55,8 @@ type BackupTable struct {
 	Name       Name
 	Statements []string // CREATE, and those that add its keys
 	IsSequence bool
+	// Position is that of its own dump, if the tables come from several. It is not before that of the Backup.
+	Position logs.Offset
 	// HasRoundedFloats means that it has a FLOAT column, and is in an SQL dump.
 	HasRoundedFloats bool
 	// HasOtherEngine means that its Fault is only that it is no table of InnoDB.

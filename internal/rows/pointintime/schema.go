@@ -32,6 +32,10 @@ type schema struct {
 
 	mistake *mistakeTracer // nil unless transactions are undone
 
+	lastPosition logs.Offset // the latest of the tables, zero if they are of one backup
+	writes       writesOfEvent
+	dumped       map[int]bool // the events whose changes the tables have already
+
 	context         rowlog.Context // of the next statement
 	ofDefaultEngine []*table       // that the current group has changed
 
@@ -137,7 +141,7 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 		backup: backup, selection: selection, version: 1, groups: 1, isChanged: true, databases: map[string]*database{}, tables: map[ddl.Name][]*table{},
 		original: map[Name]*table{}, children: map[ddl.Name][]*foreignKey{}, named: map[ddl.Name][]*object{},
 		absent: map[Name]*table{}, temporary: map[ddl.Name]bool{}, effects: map[string]*effect{}, drops: dropTracker{},
-		uncommitted: map[logs.Offset]bool{}, savepoints: map[logs.Offset]bool{},
+		uncommitted: map[logs.Offset]bool{}, savepoints: map[logs.Offset]bool{}, dumped: map[int]bool{},
 	}
 	for _, stored := range backup.Tables {
 		t := s.newTable(stored.Name)
@@ -149,6 +153,9 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 			t.fault = &fault{text: stored.Fault}
 			t.definitionFault = t.fault
 			s.hasFaults = true
+		}
+		if s.lastPosition.Log == "" || stored.Position.Log != "" && s.lastPosition.IsBefore(stored.Position) {
+			s.lastPosition = stored.Position
 		}
 		s.original[stored.Name] = t
 	}

@@ -109,6 +109,7 @@ func (t *tracer) Event(e *binlog.Event, g *logs.EventGroup) error {
 		t.mistake.seconds[e.Time] = true
 	}
 
+	version := t.version
 	m, ok := t.maps.follow(e)
 	switch {
 	case !ok:
@@ -129,6 +130,10 @@ func (t *tracer) Event(e *binlog.Event, g *logs.EventGroup) error {
 	case e.Unread() != "":
 		t.hasUnread = true
 		t.breakAll("it may have been changed by " + e.Unread())
+	}
+
+	if t.isCatchingUp() {
+		t.settleAhead(m == nil && t.version != version, e.Type == binlog.XAPrepareType)
 	}
 	return nil
 }

@@ -157,6 +157,7 @@ func (m *mistakeTracer) has(t *table) bool {
 // noteWritten records that the current group may change rows of a table. origin is the table from which a cascade has come, or nil.
 func (s *schema) noteWritten(t, origin *table) {
 	t.isWritten = true
+	s.noteAhead(t)
 	m, isSelected := s.inMistake()
 	if m != nil && origin != nil {
 		m.cascaded[s.groups] = appendNew(m.cascaded[s.groups], t)

@@ -37,8 +37,9 @@ type dumpOptions struct {
 
 	mayBeEmpty bool // Tables is one of all databases, which exists at the point
 
-	mistake *handback.LogSelection // what undo stages; Tables then has the tables that its events name
-	undone  []string               // the patterns of that command
+	mistake    *handback.LogSelection // what undo stages; Tables then has the tables that its events name
+	undone     []string               // the patterns of that command
+	needsWhole bool                   // it takes only a backup of the whole server
 }
 
 func NewDump(env invocation.Env) *cobra.Command {
@@ -183,7 +184,7 @@ func (in *dumpInput) prepare(ctx context.Context, args, others []string) (*dump.
 	o.SkipsPages = func(tablespace string) bool { return o.List || !selected.HasFile(tablespace) }
 	in.choice.Matches = tables.NewSelection(o.Tables).Has
 	if o.mistake != nil {
-		in.choice.Through = o.mistake.End
+		in.choice.Through, in.choice.NeedsWhole = o.mistake.End, o.needsWhole
 	}
 	if in.selection = tables.NewSelection(o.Tables); o.isStaged() { // any table may get a selected name, or cascade into one
 		in.selection = tables.NewSelection(nil)

@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
@@ -39,7 +40,8 @@ type dumpInput struct {
 	analysis  *invocation.Analysis // nil for a single file
 	node      *analyze.Node
 	choice    choice.Tables
-	series    *dump.Series // nil unless each database has its own dump
+	series    *dump.Series      // nil unless each database has its own dump
+	joined    []*backups.Backup // the dumps from which an undo takes the children of choice.Dump
 	closers   []func()
 }
 
@@ -254,11 +256,20 @@ func (in *dumpInput) expectTables(ctx context.Context) {
 // checkOmissions handles the tables whose rows a job has left out of the chosen dump. They are a warning, unless live rows would be
 // changed after a file that the user has not named, or a table would be emptied.
 func (in *dumpInput) checkOmissions(source *dump.Source, names []pointintime.Name) error {
-	b, o := in.choice.Dump, in.options
-	if b == nil {
+	if in.choice.Dump == nil {
 		return nil
 	}
 
+	for _, b := range append([]*backups.Backup{in.choice.Dump}, in.joined...) {
+		if err := in.checkOmissionsOf(b, source, names); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (in *dumpInput) checkOmissionsOf(b *backups.Backup, source *dump.Source, names []pointintime.Name) error {
+	o := in.options
 	for _, omission := range []sqldump.Omission{sqldump.AllRows, sqldump.FilteredRows} {
 		affected := lists.Where(names, func(n pointintime.Name) bool {
 			return b.Omission(sqldump.TableName{Database: n.Database, Table: n.Object}) == omission

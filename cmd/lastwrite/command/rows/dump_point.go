@@ -76,7 +76,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	backup := source.Backup()
 	backup.MayBeEmpty = o.mayBeEmpty
 	if p := in.choice.Point; p != nil {
-		backup.Position = logs.Offset{Log: p.Backup.Position.File, Bytes: p.Backup.Position.Offset}
+		backup.Position = positionOf(p)
 		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
 	}
 	progress := in.env.Meter.Phase("reading the logs")

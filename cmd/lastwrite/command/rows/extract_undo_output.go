@@ -163,7 +163,7 @@ func printStagedUndo(p invocation.Printer, s *handback.UndoSummary, file func(na
 	para(p, 0, "The SQL builds %s from %s, as of just before and just after the selection, and reverses the difference in one transaction. "+
 		"It withholds the rows of which the logs or the live values show a later write. It prints them and its counts, and keeps both in the database %s. "+
 		"If it withholds any, it commits the rest, and ends with an error.",
-		prose.JoinFirst(s.Staged.Tables, shownLines), s.Staged.Backup, s.Staged.Results)
+		prose.JoinFirst(s.Staged.Tables, shownLines), prose.JoinFirst(append([]string{s.Staged.Backup}, s.Staged.OtherBackups...), shownLines), s.Staged.Results)
 	printCost(p, s.Staged)
 	if n := s.Staged.Rewritten; n > 0 {
 		para(p, 0, "WITHHELD: at least %s, which the row events show to be written again.", prose.Count(n, "row"))

@@ -166,6 +166,13 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	if at := plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
 		return nil, errors.New("the logs that continue " + in.choice.Point.Backup.Name + " are not those of the selection")
 	}
+
+	stage := undoStage{dumpInput: in, source: source, plan: plan, paths: []string{in.choice.Point.Backup.Path}}.withChildren(ctx, u.args)
+	return u.writeStage(ctx, file, direct, stage)
+}
+
+func (u *undoStager) writeStage(ctx context.Context, file string, direct *handback.UndoSummary, stage undoStage) (*handback.UndoSummary, error) {
+	in, source, plan := stage.dumpInput, stage.source, stage.plan
 	later := plan.Later
 
 	// Without the keys, row events do not show whether a later write has taken a value, or has cascaded. Their script would stop there.
@@ -187,7 +194,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		return nil, err
 	}
 
-	notes := summary.Header.Notes
+	notes := slices.Concat(summary.Header.Notes, stage.notes)
 	for _, b := range in.choice.Damaged {
 		notes = append(notes, "The newer backup "+b.Name+" was not used, because "+b.Damage()+".")
 	}
@@ -198,7 +205,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 		notes = append(notes, "Without the backup, a smaller script reverses "+prose.Count(direct.Rows, "row")+" from row events alone.")
 	}
 	staged := direct.Stage(&handback.StagedUndo{
-		Backup: in.choice.Point.Backup.Path, Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(),
+		Backup: stage.paths[0], OtherBackups: stage.paths[1:], Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(),
 		Warnings: slices.Concat(summary.Header.Warnings, plan.Unfollowed()),
 		Later:    later, Rewritten: plan.Rewritten(), Retry: summary.Retry,
 		MayFire:  len(plan.Triggers()) > 0 && plan.TriggersWriteTables() == "",
@@ -207,7 +214,7 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	for _, table := range summary.Tables {
 		staged.Staged.Rows += table.Rows
 	}
-	if staged.Staged.Rows >= largeStage {
+	if staged.Staged.Rows >= largeStage && len(stage.paths) == 1 { // dump --until takes such tables from one backup
 		staged.Staged.Spare = u.dumpCommand(direct, staged.Staged.Tables)
 	}
 
