@@ -109,3 +109,26 @@ func TestEmptyDatabasesAtAPoint(t *testing.T) {
 	s.pipe("DROP DATABASE shop; DROP DATABASE kept; DROP DATABASE fresh; DROP DATABASE later;\n" + sql)
 	assert.Equal(t, want, s.sql(databases))
 }
+
+func TestTheAdviceForATableThatTheDumpLacksWorks(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{Binlog: true})
+	s.sql(`CREATE DATABASE shop; CREATE DATABASE wiki; CREATE TABLE shop.hits (n INT); CREATE TABLE shop.items (n INT); CREATE TABLE wiki.pages (n INT)`)
+	whole := site{s.server, t.TempDir()}
+	whole.shell(whole.folder, "dump --master-data=2 --ignore-table=shop.hits --all-databases > all.sql")
+	s.shell(s.folder, "dump --master-data=2 --ignore-table=shop.hits --databases shop > shop.sql")
+	s.dumpEach("wiki")
+	s.sql("INSERT INTO shop.hits VALUES (1); INSERT INTO shop.items VALUES (2); INSERT INTO wiki.pages VALUES (3)")
+	s.archiveLogs()
+	whole.archiveLogs()
+
+	for _, folder := range []string{whole.folder, s.folder} {
+		_, refusal := run(t, 4, "dump", folder, "--until", "end")
+		assert.Contains(t, refusal, "--until end --table shop.items --table 'wiki.*'\n")
+		assert.NotContains(t, refusal, "--rehearse")
+
+		sql, _ := run(t, 0, "dump", folder, "--until", "end", "--table", "shop.items", "--table", "wiki.*")
+		s.pipe("DROP DATABASE shop; DROP DATABASE wiki;\n" + sql)
+		assert.Equal(t, "2\n3\n", s.sql("SELECT * FROM shop.items; SELECT * FROM wiki.pages"))
+	}
+}

@@ -111,6 +111,8 @@ type Refusal struct {
 	IsUnknownTable bool
 	// IsReachable means that a restore of the whole server would have the tables.
 	IsReachable bool
+	// Exact and Inexact divide the selected tables, if the logs reach the point and write a table that the backup lacks.
+	Exact, Inexact []Name
 }
 
 func (r *Refusal) Error() string { return r.Reasons[0] }
@@ -130,8 +132,12 @@ func Trace(ctx context.Context, backup *Backup, replay *logs.Replay, selection *
 	}
 	if len(reasons) > 0 {
 		isUnknown := s.unmatched() != nil && len(s.departed) == 0 && shortfall == ""
-		isReachable := shortfall == "" && s.unmatched() == nil && !t.hasUnread
-		return nil, &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown, IsReachable: isReachable}
+		refusal := &Refusal{Reasons: reasons, Latest: t.latest, LatestTime: t.latestTime, IsUnknownTable: isUnknown}
+		if shortfall == "" && s.unmatched() == nil {
+			refusal.IsReachable = !t.hasUnread && !s.lacksWrittenTable()
+			refusal.Exact, refusal.Inexact = s.divide()
+		}
+		return nil, refusal
 	}
 
 	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })

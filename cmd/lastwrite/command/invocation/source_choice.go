@@ -34,14 +34,14 @@ func (e *UndecidedError) Error() string { return strings.Join(e.Lines, "\n") }
 var flagName = regexp.MustCompile(`^--?[a-z][a-z-]*$`)
 
 // LineWith returns the user's command line, with a flag in place of all its occurrences.
-func (env Env) LineWith(flag, value string) string {
+func (env Env) LineWith(flag string, values ...string) string {
 	line := "lastwrite"
 	for i, word := range env.Args {
 		if word != flag && !strings.HasPrefix(word, flag+"=") && (i == 0 || env.Args[i-1] != flag) {
 			line += " " + prose.Either(flagName.MatchString(word), word, recovery.Words([]string{word}))
 		}
 	}
-	return line + RepeatFlag(flag, []string{value})
+	return line + RepeatFlag(flag, values)
 }
 
 func RepeatFlag(flag string, values []string) (text string) {

@@ -35,7 +35,8 @@ type dumpOptions struct {
 	Accounts    bool
 	Unrecovered bool
 
-	mayBeEmpty bool // Tables is one of all databases, which exists at the point
+	mayBeEmpty    bool            // Tables is one of all databases, which exists at the point
+	otherPatterns func() []string // select the other databases of such a run
 
 	mistake    *handback.LogSelection // what undo stages; Tables then has the tables that its events name
 	undone     []string               // the patterns of that command

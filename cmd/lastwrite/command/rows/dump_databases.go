@@ -60,6 +60,7 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 		options := *o
 		options.Tables = patterns[part.Name]
 		options.mayBeEmpty = len(o.Tables) == 0 && !part.IsDropped
+		options.otherPatterns = func() []string { return patternsBeside(part.Name, each.Parts, patterns) }
 		d := databaseDump{dumpInput: &dumpInput{env: env, options: &options, choice: part.Tables}, name: part.Name}
 		defer d.close()
 
@@ -107,6 +108,17 @@ func patternsOfParts(parts []choice.Database, selected []string) map[string][]st
 		}
 	}
 	return patterns
+}
+
+// patternsBeside returns the selection in all databases but one. A pattern has to match a table, so it leaves out those without any.
+func patternsBeside(database string, parts []choice.Database, patterns map[string][]string) (others []string) {
+	for _, part := range parts {
+		hasTable := part.Dump.HasTable(func(name, _ string) bool { return name == part.Name })
+		if part.Name != database && hasTable && !part.IsDropped {
+			others = append(others, patterns[part.Name]...)
+		}
+	}
+	return others
 }
 
 // writeDatabases writes one stream, or a directory for each database.

@@ -183,10 +183,41 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	case in.options.Until != "":
 		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
 	}
+	if patterns := in.options.patternsOfRest(r); len(patterns) > 0 {
+		lines = append(lines, "to write the other tables as of the point (views and routines only with NAME.*):", in.env.LineWith("--table", patterns...))
+	}
 	if r.IsReachable && in.choice.Point != nil {
 		lines = append(lines, in.wholeRestore(paths))
 	}
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(strings.Join(lines, "\n"))}
+}
+
+// patternsOfRest returns a selection without the tables that a refusal is about. It is nil if no patterns can express that.
+func (o *dumpOptions) patternsOfRest(r *pointintime.Refusal) (patterns []string) {
+	isRefused := map[string]bool{}
+	for _, n := range r.Inexact {
+		isRefused[n.Database] = true
+	}
+
+	asked := tables.NewSelection(o.Tables)
+	for _, n := range r.Exact {
+		if !isRefused[n.Database] && asked.HasDatabase(n.Database) { // that keeps its views and routines
+			n.Object = "*"
+		}
+		patterns = append(patterns, patternOf(n))
+	}
+	if o.otherPatterns != nil {
+		patterns = append(patterns, o.otherPatterns()...)
+	}
+	patterns = slices.Compact(slices.Sorted(slices.Values(patterns)))
+
+	// A name can have a wildcard, or a character that the terminal must not get.
+	rest := tables.NewSelection(patterns)
+	selectsRefused := slices.ContainsFunc(r.Inexact, func(n pointintime.Name) bool { return rest.Has(n.Database, n.Object) })
+	if selectsRefused || len(r.Inexact) == 0 || slices.ContainsFunc(patterns, func(p string) bool { return escape.Text(p) != p }) {
+		return nil
+	}
+	return patterns
 }
 
 // wholeRestore says how a private server reaches the point.
