@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -32,8 +33,7 @@ func (f *Folder) bases(b *Backup) []*Backup {
 		if b.Record.RunID != "" && base.Record.RunID == b.Record.RunID { // a copy of the increment, or a backup that it was applied to
 			return false
 		}
-		addsNothing := base.Kind == Incremental && base.Record.FromLSN >= base.Record.ToLSN // of a server without a checkpoint in between
-		return base.Record.LastLSN <= b.Record.LastLSN && (!addsNothing || Compare(base, b) < 0)
+		return base.Record.LastLSN <= b.Record.LastLSN && (!base.addsNothing() || Compare(base, b) < 0)
 	})
 	distance := func(base *Backup) int {
 		if base.Argument == b.Argument {
@@ -43,6 +43,11 @@ func (f *Folder) bases(b *Backup) []*Backup {
 	}
 	slices.SortFunc(bases, func(x, y *Backup) int { return cmp.Or(distance(x)-distance(y), Compare(y, x)) })
 	return bases
+}
+
+// addsNothing reports whether a backup is an increment of a server without a checkpoint since its base. Its LSN then fits other chains too.
+func (b *Backup) addsNothing() bool {
+	return b.Kind == Incremental && b.Record.FromLSN >= b.Record.ToLSN
 }
 
 // WhyNoBase says which link of its chain an increment lacks.
@@ -108,7 +113,7 @@ func (f *Folder) Link(ctx context.Context, b *Backup, isUsable func(*Backup) boo
 func (f *Folder) nextPossibleBase(b *Backup) (next *item) {
 	bases := f.bases(b)
 	if len(bases) > 0 && bases[0].Argument == b.Argument {
-		return nil
+		return f.unopenedBetween(bases[0], b)
 	}
 	for _, items := range [][]*item{f.queue, f.skipped} {
 		for _, it := range slices.Backward(items) {
@@ -122,6 +127,20 @@ func (f *Folder) nextPossibleBase(b *Backup) (next *item) {
 		}
 	}
 	return next
+}
+
+// unopenedBetween returns an entry beside an increment that is later than a base which adds nothing, nil if there is none.
+// It may be the full backup that has begun a new chain.
+func (f *Folder) unopenedBetween(base, b *Backup) *item {
+	if !base.addsNothing() {
+		return nil
+	}
+
+	return lists.First(slices.Concat(f.queue, f.skipped), func(it *item) bool {
+		mayBePhysical := it.Kind == pathlist.Archive || it.Kind == pathlist.ToolBackup
+		isBetween := it.date.Estimate().After(base.listedTime.Estimate()) && it.date.Estimate().Before(b.listedTime.Estimate())
+		return !it.isOpen && mayBePhysical && isBetween && path.Dir(placeOf(it.Entry)) == path.Dir(placeOf(b.Entry))
+	})
 }
 
 // Assemble arranges a physical backup over its chain.

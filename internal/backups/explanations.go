@@ -12,7 +12,7 @@ import (
 
 // A change is explained by the owner, by the logs, by a table with the same columns and rows, or by the history of the table itself.
 
-// minSharedRows is low, because the application goes on to change a renamed table.
+// minSharedRows is low, because the application goes on to change the rows of a table.
 const minSharedRows = 0.25
 
 // A load of undo or dump --replace leaves these, and the operator is told to drop them.
@@ -20,8 +20,8 @@ var (
 	ownDatabase = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
 	savedTable  = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
 
-	// periodInName matches a year, and any smaller units after it.
-	periodInName = regexp.MustCompile(`20\d\d(_?[a-zA-Z]?\d{1,2}){0,3}`)
+	// periodInName matches a year with a month or a week, and any day. The table of a whole year is seldom meant to expire.
+	periodInName = regexp.MustCompile(`20\d\d(_?[a-zA-Z]?\d{1,2}){1,2}`)
 )
 
 func isLeftByLoad(t sqldump.TableName) bool {
@@ -83,7 +83,7 @@ func (d *difference) explainsAbsentTable(table sqldump.TableName) bool {
 	if d.later.Summary == nil || d.earlier.Summary == nil {
 		return false
 	}
-	return d.wasAlwaysEmpty(table) || d.hasTwin(table) || d.hasExpired(table)
+	return d.wasAlwaysEmpty(table) || d.wasRenamed(table) || d.wasLeftover(table) || d.hasExpired(table)
 }
 
 func (d *difference) explainsAbsentObject(o sqldump.Object) bool {
@@ -192,30 +192,28 @@ func sharedRows(a *Backup, ofA sqldump.TableName, b *Backup, ofB sqldump.TableNa
 	return float64(len(shared)) / float64(max(len(own), 1))
 }
 
-// hasTwin reports whether the later backup has the columns and rows of a table under another name: it was renamed, or it was a copy, such as
-// an online schema change leaves behind.
-func (d *difference) hasTwin(table sqldump.TableName) bool {
+// wasRenamed reports whether the later backup has a new table with the columns and the rows of one that it lacks.
+func (d *difference) wasRenamed(table sqldump.TableName) bool {
+	rows := d.earlier.catalog.rows[table]
+	return slices.ContainsFunc(d.later.tablesOfShape(d.earlier.Summary.Shapes[table]), func(twin sqldump.TableName) bool {
+		_, wasThere := d.earlier.catalog.rows[twin]
+		return !wasThere && 2*d.later.catalog.rows[twin] >= rows && sharedRows(d.earlier, table, d.later, twin) >= minSharedRows
+	})
+}
+
+// wasLeftover reports whether a table was the copy that an online schema change makes of one that is still there. pt-online-schema-change
+// and gh-ost name that _TABLE_old, _TABLE_del and so on. Any other copy may have got rows of its own, which its first rows do not show.
+func (d *difference) wasLeftover(table sqldump.TableName) bool {
 	counts := d.countsOf(table)
 	if len(counts) == 0 {
 		return false
 	}
 
 	beforeCopy := d.past[min(len(counts), len(d.past)-1)]
-
-	for _, witness := range []*Backup{d.later, d.earlier, beforeCopy} {
-		for _, twin := range witness.tablesOfShape(d.earlier.Summary.Shapes[table]) {
-			rows, isThere := d.later.catalog.rows[twin]
-			_, wasThere := d.earlier.catalog.rows[twin]
-			_, isOriginal := beforeCopy.catalog.rows[twin]
-
-			hasRows := counts[0] == 0 || 2*rows >= counts[0] && sharedRows(d.earlier, table, witness, twin) >= minSharedRows
-			isRenamed := !wasThere && witness == d.later
-
-			// The loss of a table in use must not be excused by an old copy of it. A copy is younger than its original, or no larger.
-			mayBeCopy := len(counts) < len(d.past) || counts[0] <= d.earlier.catalog.rows[twin]
-			isNamedAfterIt := strings.Contains(table.Table, twin.Table) // two lists of numbers are alike without being copies
-			wasCopied := mayBeCopy && isNamedAfterIt && isOriginal && rows >= counts[0]-counts[0]/10
-			if isThere && hasRows && (isRenamed || wasCopied) {
+	for _, witness := range []*Backup{d.earlier, beforeCopy} {
+		for _, original := range witness.tablesOfShape(d.earlier.Summary.Shapes[table]) {
+			isNamedAfterIt := original.Database == table.Database && strings.HasPrefix(table.Table, "_"+original.Table+"_")
+			if isNamedAfterIt && 2*d.later.catalog.rows[original] >= counts[0] && sharedRows(d.earlier, table, witness, original) >= minSharedRows {
 				return true
 			}
 		}

@@ -80,15 +80,17 @@ func TestProgramsAndTablesHaveTheirOwnNames(t *testing.T) {
 
 func TestALaterDumpNeedsTheTablesThatTheLogsHaveCreated(t *testing.T) {
 	log, _ := mysqlLog(1, 1, "CREATE TABLE kept (a INT)", "CREATE TABLE ignored (a INT)", "CREATE TABLE gone (a INT)", "DROP TABLE gone",
-		"CREATE TABLE old (a INT)", "RENAME TABLE old TO renamed", "CREATE TEMPORARY TABLE work (a INT)", "CREATE TABLE crm.other (a INT)")
-	start := &logs.Start{Lacks: func(logs.Need) bool { return false }}
+		"CREATE TABLE old (a INT)", "RENAME TABLE old TO renamed", "CREATE TEMPORARY TABLE work (a INT)", "CREATE TABLE crm.other (a INT)",
+		"DELETE FROM work", "DELETE FROM staging")
+	start := &logs.Start{Lacks: func(n logs.Need) bool { return n.Table == "work" }}
 	start.Position.File, start.Position.Offset = "bin.000001", 4
 	c := logs.Follow(t.Context(), start, folderOf(t, fstest.MapFS{"bin.000001": {Data: log}}).Logs, &logs.Target{}, &rowlog.DecoderCheck{})
 
 	later := &Backup{Kind: Dump, Summary: &sqldump.Summary{}, held: holdings{{Database: "shop"}: true, {Database: "shop", Object: "kept"}: true}}
 	later.Position.File, later.Position.Offset = "bin.000002", 4
 	p := &Point{sightings: c.Sightings}
-	assert.Equal(t, []logs.Need{{Database: "shop", Table: "ignored"}, {Database: "shop", Table: "renamed"}}, p.tablesMissingFrom(later))
+	assert.Equal(t, []logs.Need{{Database: "shop", Table: "ignored"}, {Database: "shop", Table: "renamed"}, {Database: "shop", Table: "staging"}},
+		p.tablesMissingFrom(later))
 
 	later.Position.File = "bin.000001"
 	assert.Empty(t, p.tablesMissingFrom(later), "they are younger than that dump")

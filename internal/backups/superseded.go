@@ -24,7 +24,8 @@ func (b *Backup) unusable() accepted.Fact {
 // findReplacedFailures offers the lines that accept the failed runs of a job which has recovered.
 func (f *Folder) findReplacedFailures(s *Series) {
 	failed := lists.Where(s.Backups, func(b *Backup) bool {
-		return b.Outcome() == report.BackupBad && !b.Time.IsZero() && !f.IsSuperseded(b) && f.isReplaced(b)
+		isBad := b.Outcome() == report.BackupBad || b.Verdict == nil && b.Fault != nil && !b.Fault.IsLimit // that one gets its verdict last
+		return isBad && !b.Time.IsZero() && !f.IsSuperseded(b) && f.isReplaced(b)
 	})
 	if len(failed) == 0 {
 		return

@@ -101,7 +101,6 @@ func (f *needFinder) addEffects(effects ddl.EffectList) {
 	}
 }
 
-// followPresence ignores statements that change rows, because their table may be a temporary one from before the replay.
 func (f *needFinder) followPresence(e ddl.Effect) {
 	switch {
 	case e.Kind == ddl.Dropped && e.IsOfDatabase():
@@ -115,6 +114,11 @@ func (f *needFinder) followPresence(e ddl.Effect) {
 		}
 	case e.Kind == ddl.Created && !e.IsOfDatabase():
 		f.sight(e.Table)
+	case e.Kind == ddl.Written || e.Kind == ddl.RowsRemoved || e.Kind == ddl.Emptied:
+		// Only the backup shows that the table of a statement is no temporary one.
+		if _, isSighted := f.present[e.Table.Name()]; !isSighted && !f.lacks(Need{Database: e.Table.Database, Table: e.Table.Object}) {
+			f.sight(e.Table)
+		}
 	}
 }
 

@@ -81,9 +81,10 @@ func TestAFailedRunCanBeAcceptedOnceItsJobHasRecovered(t *testing.T) {
 	f.writeDump("daily", "shop", 27, 5)
 	assert.Regexp(t, `^unusable \S+ 2026-12-26T`, f.acceptAlarms("daily"))
 
-	f.truncate("daily/shop_2026-12-25.sql", 150)
+	f.truncate("daily/shop_2026-12-25.sql", 0)
 	status, output := f.run(nil, "verify", "--as-of", "end", f.dir)
 	assert.Equal(t, 1, status, output)
+	assert.Regexp(t, `unusable \S+ 2026-12-25T`, output)
 }
 
 func TestAPrintedLineOutlastsTheRetention(t *testing.T) {

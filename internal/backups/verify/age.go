@@ -168,7 +168,7 @@ func (r *Result) describeDelay(s *report.Series, since string) string {
 func adviseOnDelay(s *report.Series, delay time.Duration, hasNewerFiles bool) string {
 	text := "; check that job" + prose.If(!hasNewerFiles, ", or add --as-of end if this is an old copy of the folder")
 	longer := lists.First([]time.Duration{schedule.Week, schedule.HalfMonth, schedule.Month}, func(d time.Duration) bool { return d > delay })
-	if longer > 0 {
+	if longer > 0 && len(s.Retirement) > 0 { // otherwise the job runs, and fails
 		text += ". If it now runs less often, state that instead of its end: " + accepted.Fact{Verb: accepted.Schedule, Name: s.Name, Interval: longer}.String()
 	}
 	return text
