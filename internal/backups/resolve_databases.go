@@ -17,10 +17,15 @@ type Part struct {
 }
 
 // ResolveEachDatabase is Resolve for each database by itself. It returns nil unless the sources are dumps of one server, without its accounts.
-// A database that the logs create is a part too.
+// A database that the logs create is a part too. If the user has named a backup, only its databases count.
 func (f *Folder) ResolveEachDatabase(ctx context.Context, need Need) []Part {
+	databases := f.dumpedDatabases()
+	if named := lists.First(f.Backups, f.isChosen); named != nil {
+		databases = named.databases()
+	}
+
 	var parts []Part
-	for _, database := range f.dumpedDatabases() {
+	for _, database := range databases {
 		if r := f.Resolve(ctx, need.within(database)); r.Point != nil || r.Refusal != nil {
 			parts = append(parts, Part{Database: database, Resolution: r})
 		} else if lacking := f.newestDumpOf(database); lacking != nil {
@@ -74,6 +79,10 @@ func (f *Folder) areOfOneJob(ctx context.Context, a, b *Backup) bool {
 		return logsOfA == logsOfB
 	}
 
+	if rootOfA, rootOfB := a.panelRoot(), b.panelRoot(); rootOfA != "" && rootOfB != "" {
+		return slices.Equal(jobWords(rootOfA), jobWords(rootOfB))
+	}
+
 	var ofDatabases []string
 	for _, name := range slices.Concat(a.databases(), b.databases()) {
 		ofDatabases = append(ofDatabases, jobWords(name)...)
@@ -112,6 +121,21 @@ func (f *Folder) FailedDatabases(ctx context.Context, b *Backup) []string {
 	})
 }
 
+// UnreadBeside returns the failed backups that show no database, and may be the only ones of some that the sources lack.
+// Those from before the night of the oldest source do not count.
+func (f *Folder) UnreadBeside(sources []*Backup) []*Backup {
+	oldest := slices.MinFunc(sources, Compare)
+	return lists.Where(slices.Concat(f.NewestFirst(), f.Absent), func(b *Backup) bool {
+		hasFailed := b.Fault != nil || b.Verdict != nil && !b.IsGood()
+		if !hasFailed || len(b.databases()) > 0 || b.isListOfGrants() {
+			return false
+		}
+
+		hasOtherRun := b.Series != nil && slices.ContainsFunc(b.Series.Backups, (*Backup).IsGood)
+		return !hasOtherRun && (b.Time.IsZero() || oldest.since(b) < oneNight)
+	})
+}
+
 // followDatabases applies the logged creations and drops. A new database needs no dump, so it takes any whose replay creates it.
 func followDatabases(ctx context.Context, dumped []Part) (parts []Part) {
 	var created []Part
@@ -130,13 +154,19 @@ func followDatabases(ctx context.Context, dumped []Part) (parts []Part) {
 	return append(parts, created...)
 }
 
-// MayHaveDumpsOfEachDatabase reports whether the heads of the dumps name several databases, or one beside logs, and nothing looks like
-// a backup of a whole server. It is for a folder that was not walked yet.
-func (f *Folder) MayHaveDumpsOfEachDatabase() bool {
+// MayHaveDumpsOfEachDatabase reports whether a folder that was not walked yet has dumps or archives, and nothing that looks like
+// a backup of a whole server. It opens the newest archive, so that a job which packs such backups is not verified twice.
+func (f *Folder) MayHaveDumpsOfEachDatabase(ctx context.Context) bool {
 	isWhole := func(it *item) bool {
 		return it.head.IsOfAll || it.Kind == pathlist.ToolBackup || it.Kind == pathlist.DataDirectory || it.Signature == source.StreamContent
 	}
-	named := lists.Where(f.queue, func(it *item) bool { return it.head.Database != "" })
-	databases := len(lists.Distinct(named, func(it *item) string { return it.head.Database }))
-	return !slices.ContainsFunc(f.queue, isWhole) && (databases > 1 || databases == 1 && len(f.Logs) > 0)
+	if slices.ContainsFunc(f.queue, isWhole) {
+		return false
+	}
+
+	if archives := lists.Where(f.queue, func(it *item) bool { return it.Kind == pathlist.Archive }); len(archives) > 0 {
+		f.open(ctx, archives[len(archives)-1])
+		return len(f.Members) == 0 && !slices.ContainsFunc(f.queue, isWhole)
+	}
+	return slices.ContainsFunc(f.queue, func(it *item) bool { return it.head.Database != "" })
 }

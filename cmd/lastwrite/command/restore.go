@@ -23,7 +23,7 @@ With -o recover.sh it writes a script that runs these steps: on the hosts of
 --ssh, the first of which receives the backup, or where you run it.
 With --rehearse it writes one that proves the restore, and touches no server.
 
-If each database has its own dump, it prints one command that loads them all.
+For dumps of single databases, it prints one command that loads them all.
 
 It names the destructive statements that it would replay, each with the --until
 that stops before it; lastwrite transactions lists all others. For single tables

@@ -1,9 +1,12 @@
 package command_test
 
 import (
+	"archive/tar"
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -12,13 +15,16 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
-func TestNoDatabaseIsLeftOutInSilence(t *testing.T) {
-	const form = "-- MariaDB dump 10.19  Distrib 10.11.19-MariaDB\n--\n-- Host: localhost    Database: %s\n-- Server version\t10.11.19-MariaDB\n" +
+const (
+	dumpOfDatabase = "-- MariaDB dump 10.19  Distrib 10.11.19-MariaDB\n--\n-- Host: localhost    Database: %s\n-- Server version\t10.11.19-MariaDB\n" +
 		"CREATE TABLE `t` (\n  `n` int(11)\n) ENGINE=InnoDB;\n-- Dumping data for table `t`\nINSERT INTO `t` VALUES (1);\n%s"
-	const closingLine = "-- Dump completed on 2027-01-04  2:00:00\n"
+	closingLine = "-- Dump completed on 2027-01-04  2:00:00\n"
+)
+
+func TestNoDatabaseIsLeftOutInSilence(t *testing.T) {
 	folder := t.TempDir()
 	write := func(database, ending string) {
-		require.NoError(t, os.WriteFile(filepath.Join(folder, database+".sql"), fmt.Appendf(nil, form, database, ending), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(folder, database+".sql"), fmt.Appendf(nil, dumpOfDatabase, database, ending), 0o600))
 	}
 
 	write("forum", closingLine)
@@ -36,4 +42,94 @@ func TestNoDatabaseIsLeftOutInSilence(t *testing.T) {
 	status, page, _ := cli.Run(t, "restore", folder)
 	assert.Equal(t, 1, status)
 	assert.Contains(t, string(page), "and forum cannot")
+}
+
+// packDump writes an archive whose only member is the dump of a database.
+func packDump(t *testing.T, archive, member, database string) {
+	dump := fmt.Appendf(nil, dumpOfDatabase, database, closingLine)
+	var packed bytes.Buffer
+	w := tar.NewWriter(&packed)
+	require.NoError(t, w.WriteHeader(&tar.Header{Name: member, Mode: 0o600, Size: int64(len(dump))}))
+	_, err := w.Write(dump)
+	require.NoError(t, err)
+	require.NoError(t, w.Close())
+
+	require.NoError(t, os.MkdirAll(filepath.Dir(archive), 0o700))
+	require.NoError(t, os.WriteFile(archive, packed.Bytes(), 0o600))
+}
+
+func TestDumpsOfHostingPanelsGetOneCommand(t *testing.T) {
+	// Each account has an archive, and a member in it.
+	for panel, accounts := range map[string][2][2]string{
+		"cPanel":     {{"accounts/ann.tar", "ann/mysql/forum.sql"}, {"accounts/ben.tar", "ben/mysql/library.sql"}},
+		"Virtualmin": {{"ann.example.tar", "ann.example_mysql_forum"}, {"ben.test.tar", "ben.test_mysql_library"}},
+		"Plesk": {
+			{"domains/ann.example/databases/forum_1/backup_sqldump_2701040200.tar", "backup_sqldump_2701040200"},
+			{"clients/ben/domains/ben.test/databases/library_1/backup_sqldump_2701040200.tar", "backup_sqldump_2701040200"},
+		},
+	} {
+		t.Run(panel, func(t *testing.T) {
+			folder := t.TempDir()
+			second := filepath.Join(folder, accounts[1][0])
+			packDump(t, filepath.Join(folder, accounts[0][0]), accounts[0][1], "forum")
+			packDump(t, second, accounts[1][1], "library")
+
+			status, page, messages := cli.Run(t, "restore", folder)
+			require.Zero(t, status, "%s%s", page, messages)
+			assert.Regexp(t, `(?s)^2 databases can be restored.*\nlastwrite dump \S+ \| mariadb\n`, string(page))
+
+			status, sql, messages := cli.Run(t, "dump", folder)
+			require.Zero(t, status, messages)
+			assert.Regexp(t, "(?s)USE `forum`.*USE `library`", string(sql))
+
+			status, _, messages = cli.Run(t, "restore", folder, "--rehearse", "-o", filepath.Join(t.TempDir(), "rehearse.sh"))
+			assert.Zero(t, status, messages)
+
+			require.NoError(t, os.Truncate(second, 520))
+			status, page, _ = cli.Run(t, "restore", folder)
+			assert.Equal(t, 1, status, "a damaged archive hides its databases\n%s", page)
+			status, _, messages = cli.Run(t, "restore", folder, "--rehearse", "-o", filepath.Join(t.TempDir(), "rehearse.sh"))
+			assert.Equal(t, 1, status, messages)
+		})
+	}
+}
+
+func TestPanelsOfTwoServersAreNotJoined(t *testing.T) {
+	folder := t.TempDir()
+	packDump(t, filepath.Join(folder, "north/accounts/ann.tar"), "ann/mysql/forum.sql", "forum")
+	packDump(t, filepath.Join(folder, "south/accounts/ben.tar"), "ben/mysql/library.sql", "library")
+
+	status, page, _ := cli.Run(t, "restore", folder)
+	assert.Equal(t, 4, status)
+	assert.NotContains(t, string(page), "| mariadb")
+}
+
+func TestOneDatabaseGetsTheCommandToo(t *testing.T) {
+	dump := filepath.Join(t.TempDir(), "forum.sql")
+	require.NoError(t, os.WriteFile(dump, fmt.Appendf(nil, dumpOfDatabase, "forum", closingLine), 0o600))
+
+	status, page, messages := cli.Run(t, "restore", dump)
+	require.Zero(t, status, messages)
+	assert.Regexp(t, `(?s)^1 database can be restored.*\nlastwrite dump \S+ \| mariadb\n`, string(page))
+
+	status, page, _ = cli.Run(t, "restore", dump, "--until", "2027-01-06 12:00Z")
+	assert.Equal(t, 1, status)
+	assert.Regexp(t, `(?s)and forum cannot.*the dump alone.* --choose forum \| mariadb\n`, string(page))
+}
+
+func TestALossInTheOnlyDatabaseIsAsked(t *testing.T) {
+	folder := t.TempDir()
+	for day, rows := range map[string]int{"03": 900, "04": 10} {
+		ending := strings.Repeat("INSERT INTO `t` VALUES (2);\n", rows) + strings.Replace(closingLine, "-04", "-"+day, 1)
+		require.NoError(t, os.WriteFile(filepath.Join(folder, "forum-2027-01-"+day+".sql"), fmt.Appendf(nil, dumpOfDatabase, "forum", ending), 0o600))
+	}
+
+	status, page, messages := cli.Run(t, "restore", folder)
+	assert.NotZero(t, status)
+	assert.NotContains(t, string(page), "| mariadb")
+	assert.Regexp(t, `(?s)--choose forum-2027-01-04.*--choose forum-2027-01-03`, string(page)+messages)
+
+	status, page, messages = cli.Run(t, "restore", folder, "--choose", "forum-2027-01-03")
+	require.Zero(t, status, messages)
+	assert.Contains(t, string(page), " --choose forum-2027-01-03 | mariadb\n")
 }

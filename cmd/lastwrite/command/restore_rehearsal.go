@@ -68,8 +68,8 @@ var flagsOfHosts = []string{"ssh", "onto", "host", "steps"}
 
 // chooseRehearsal tries the kinds of restores in the order of the command itself.
 func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
-	a, parts, err := chooseDatabases(ctx, env, args, o)
-	if err == nil && len(parts) == 0 {
+	a, each, err := chooseDatabases(ctx, env, args, o)
+	if err == nil && len(each.Parts) == 0 {
 		o.SkipsUsage, o.ShowsChoice = true, false // --choose may name a dump that is no node
 		a, err = invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
 	}
@@ -78,7 +78,10 @@ func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o i
 	}
 	defer a.Close()
 
-	r, err := rehearsalOf(env, a, parts, args, o)
+	if unread := describeUnread(each); unread != "" {
+		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, unread)
+	}
+	r, err := rehearsalOf(env, a, each.Parts, args, o)
 
 	// A rehearsal runs unattended, and its success is taken for that of the last run of the backup job.
 	if skipped := a.Choice.Skipped; err == nil && skipped != nil {
@@ -92,10 +95,10 @@ func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o i
 func rehearsalOf(env invocation.Env, a *invocation.Analysis, parts []choice.Database, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
 	if len(parts) > 0 {
 		a.PrintProblems(env)
-		return rehearseDatabases(parts, args, o.Until)
+		return rehearseDatabases(parts, args, o)
 	}
 
-	// restore leaves a dump without accounts to the operator's own client.
+	// A dump without accounts has no parts if it names no database, or if a newer one is skipped.
 	if p := a.Choice.Loadable; p != nil && len(a.Result.Clusters) == 0 && (o.Choose == "" || o.Choose == p.Backup.Name) {
 		if reachesTarget := p.Gap == nil && (o.Until == "" || p.Reached); reachesTarget {
 			return restore.Rehearse(galera.SourceOfDump(p.BackupSet())), nil
@@ -119,8 +122,8 @@ func noRehearsal(status int, why string) error {
 	return &invocation.Exit{Status: status, Err: errors.New("no script was written: " + why)}
 }
 
-// rehearseDatabases rehearses the command that restore prints for the dumps of several databases.
-func rehearseDatabases(parts []choice.Database, paths []string, until string) (restore.Rehearsal, error) {
+// rehearseDatabases rehearses the command that restore prints for the dumps of single databases.
+func rehearseDatabases(parts []choice.Database, paths []string, o invocation.InputOptions) (restore.Rehearsal, error) {
 	for _, p := range parts {
 		if p.Undecided != nil {
 			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Undecided.Reason)
@@ -146,10 +149,16 @@ func rehearseDatabases(parts []choice.Database, paths []string, until string) (r
 		Reaches: newest.Source.String(), Tables: analyze.Gather(parts, unchangedTables),
 		Sources: "the dumps of " + prose.JoinFirst(lists.Map(parts, func(p choice.Database) string { return p.Name }), prose.MostNamed),
 	}
+	if len(dumps) == 1 {
+		source.Set.Sources = parts[0].Source.Needs()
+	}
 	for _, p := range parts {
 		source.Set.Transactions = max(source.Set.Transactions, p.Source.Replay.Transactions)
 	}
-	return restore.RehearseLoad(source, dumpArguments(parts, false, paths, until)), nil
+
+	r := restore.RehearseLoad(source, dumpArguments(parts, false, paths, o))
+	r.ClientOptions += prose.If(slices.ContainsFunc(parts, needsComments), " --comments")
+	return r, nil
 }
 
 // unchangedTables returns the tables of a database that no log changes: only their rows are known without a server.

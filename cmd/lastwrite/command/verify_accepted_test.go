@@ -41,12 +41,12 @@ func TestALossIsAskedOnce(t *testing.T) {
 		assert.Regexp(t, `(?s)--choose \S*shop_2026-12-26.*--choose \S*shop_2026-12-24`, output, command)
 	}
 	_, output = f.run(nil, "restore", f.dir, "--choose", "daily/shop_2026-12-26")
-	assert.Regexp(t, `Load\s+\S*shop_2026-12-26`, output)
+	assert.Regexp(t, `(?s)\| mysql\n.*from +\S*shop_2026-12-26`, output)
 
 	assert.Equal(t, "purged shop.t 2026-12-24T02:00\n", f.acceptAlarms("."))
 	for _, paths := range [][]string{{f.dir}, {f.path("daily"), f.path("lastwrite-accepted.txt")}} {
 		_, output = f.run(nil, append([]string{"restore"}, paths...)...)
-		assert.Regexp(t, `Load\s+\S*shop_2026-12-26`, output)
+		assert.Regexp(t, `(?s)\| mysql\n.*from +\S*shop_2026-12-26`, output)
 		status, output := f.run(nil, append([]string{"dump"}, paths...)...)
 		assert.Zero(t, status, output)
 		assert.Contains(t, output, "300 rows")

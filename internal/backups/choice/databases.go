@@ -2,6 +2,7 @@ package choice
 
 import (
 	"context"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -14,6 +15,8 @@ type Databases struct {
 	IsForRestore bool
 
 	Parts []Database // nil unless the paths have such dumps of one server
+
+	Unread []*backups.Backup // may have further databases
 }
 
 // A Database is the choice for one database.
@@ -30,7 +33,7 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 	c := newComparingChooser(ctx, list, r)
 	c.verifier.RewritesStatements = !d.IsForRestore
 	f := c.folder
-	if c.hasNodes() || d.IsForRestore && !f.MayHaveDumpsOfEachDatabase() {
+	if c.hasNodes() || d.IsForRestore && !f.MayHaveDumpsOfEachDatabase(ctx) {
 		return &c.Choice, nil
 	}
 
@@ -38,8 +41,12 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 	if len(f.Backups) == 1 { // that has spared it the verdict
 		c.verifier.Verify(ctx, f.Backups[0])
 	}
+	if d.IsForRestore && !c.leavesOnlyDatabases() {
+		return &c.Choice, context.Cause(ctx)
+	}
+
 	isSource := func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && c.isReadable(ctx, b) }
-	followsLogs := c.Target.IsSet() || d.IsForRestore && len(f.Logs) > 0
+	followsLogs := c.Target.IsSet() || d.IsForRestore && len(f.Logs) > 0 && slices.ContainsFunc(f.Backups, statesPosition)
 	if followsLogs {
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return isSource(b) && c.isUsable(ctx, b) })
 	} else {
@@ -63,13 +70,25 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 		d.Parts = append(d.Parts, part)
 	}
 
-	// One dump needs no parts, except to show what its logs would replay.
+	// One dump needs parts only for the page of a restore. A doubt about it is asked as for any other backup.
 	sources := lists.Distinct(d.Parts, func(p Database) *backups.Backup { return p.Dump })
-	if len(sources) == 1 && (!d.IsForRestore || d.Parts[0].Point == nil || d.Parts[0].Point.Replay.Transactions == 0) {
+	if len(sources) == 1 && (!d.IsForRestore || d.Parts[0].Undecided != nil) {
 		d.Parts = nil
+	}
+	if len(d.Parts) > 0 && !slices.ContainsFunc(f.Backups, c.isChosen) {
+		d.Unread = f.UnreadBeside(sources)
 	}
 	return c.finish(ctx)
 }
+
+// leavesOnlyDatabases reports whether the walk has found nothing that can replace a server, and the backup that the user may have named.
+func (c *chooser) leavesOnlyDatabases() bool {
+	isWhole := func(b *backups.Backup) bool { return b.HasDataFiles() || b.Kind == backups.Dump && b.IsOfWholeServer() }
+	hasName := slices.ContainsFunc(c.Names, func(name string) bool { return name != "" })
+	return !c.hasNodes() && !slices.ContainsFunc(c.folder.Backups, isWhole) && (!hasName || slices.ContainsFunc(c.folder.Backups, c.isChosen))
+}
+
+func statesPosition(b *backups.Backup) bool { return b.Position.File != "" || b.StatedGTIDs() != "" }
 
 // shortfallOfPart is shortfall, with the end of the logs as the default target.
 func (c *chooser) shortfallOfPart(ctx context.Context, p *backups.Point) string {
