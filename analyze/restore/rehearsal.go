@@ -109,7 +109,7 @@ func (r *restoreRun) rehearsal() Rehearsal {
 	case x.IsPhysical:
 	case r.isMariaDB():
 		x.Programs = []string{installer}
-		x.Initialize = shell.Cmd("initialize_with " + installer + " --skip-test-db --auth-root-authentication-method=normal")
+		x.Initialize = shell.Cmd("initialize_with " + installer + " --skip-test-db --force --auth-root-authentication-method=normal")
 	default:
 		x.Initialize = shell.Cmd("initialize_with mysqld --initialize-insecure")
 	}
