@@ -140,13 +140,13 @@ func (f *Folder) UnreadBeside(sources []*Backup) []*Backup {
 func followDatabases(ctx context.Context, dumped []Part) (parts []Part) {
 	var created []Part
 	for _, p := range dumped {
-		atPoint, _ := p.Point.Databases(ctx)
-		p.IsDropped = p.Refusal == nil && !slices.Contains(atPoint, p.Database)
+		atPoint, isKnown := p.Point.Databases(ctx)
+		p.IsDropped = p.Refusal == nil && isKnown && !slices.Contains(atPoint, p.Database)
 		parts = append(parts, p)
 
 		for _, name := range atPoint {
-			isKnown := slices.ContainsFunc(slices.Concat(dumped, created), func(other Part) bool { return other.Database == name })
-			if !isKnown && p.Refusal == nil {
+			isPart := slices.ContainsFunc(slices.Concat(dumped, created), func(other Part) bool { return other.Database == name })
+			if !isPart && p.Refusal == nil {
 				created = append(created, Part{Database: name, Resolution: Resolution{Point: p.Point}})
 			}
 		}

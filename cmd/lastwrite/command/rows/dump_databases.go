@@ -57,21 +57,22 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 			return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w\nto go on, select databases with --table 'NAME.*'", part.Name, part.Undecided)}
 		}
 
+		if part.IsDropped && len(o.Tables) == 0 {
+			invocation.Printer{Writer: env.Stderr}.Line("The database %s is dropped before the point, and is left out.", part.Name)
+			continue
+		}
+
 		options := *o
 		options.Tables = patterns[part.Name]
-		options.mayBeEmpty = len(o.Tables) == 0 && !part.IsDropped
+		options.mayBeEmpty = len(o.Tables) == 0
 		options.otherPatterns = func() []string { return patternsBeside(part.Name, each.Parts, patterns) }
 		d := databaseDump{dumpInput: &dumpInput{env: env, options: &options, choice: part.Tables}, name: part.Name}
 		defer d.close()
 
-		d.source, d.plan, err = d.prepare(ctx, args, nil)
-		if _, isEmpty := errors.AsType[unmatchedError](err); isEmpty && len(o.Tables) == 0 && part.IsDropped {
-			invocation.Printer{Writer: env.Stderr}.Line("The database %s is dropped before the point, and is left out.", part.Name)
-		} else if err != nil {
+		if d.source, d.plan, err = d.prepare(ctx, args, nil); err != nil {
 			return err
-		} else {
-			all = append(all, d)
 		}
+		all = append(all, d)
 	}
 	return writeDatabases(ctx, env, all, o)
 }

@@ -229,11 +229,8 @@ func (in *dumpInput) wholeRestore(paths []string) string {
 	return "to reach the point, copy the tables from a private server:\n" + recovery.Request{Paths: paths}.KeptRehearsal(flags)
 }
 
-// An unmatchedError says that a pattern selects no table.
-type unmatchedError struct{ error }
-
 func unmatchedTable(err error) error {
-	return invocation.Usage("%w\nto see the tables, run dump with only the paths and --list; a database is 'NAME.*'", unmatchedError{err})
+	return invocation.Usage("%w\nto see the tables, run dump with only the paths and --list; a database is 'NAME.*'", err)
 }
 
 // formerNames returns patterns for the tables that the backup has under other names than the selected ones.
