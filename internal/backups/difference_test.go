@@ -71,6 +71,8 @@ func TestChangesAndTheirExplanations(t *testing.T) {
 		"a copy with its own rows":        {[]string{"", filled("orders_b2b", "id", 1, 90), ""}, "dropped table shop.orders_b2b 2026-03-02"},
 		"rows that were moved":            {[]string{rows(1, 90), rows(41, 99) + filled("extra_archive", "n", 1, 40), rows(41, 99)}, "dropped table shop.extra_archive 2026-03-02"},
 		"the oldest year":                 {[]string{month("2024") + month("2025"), month("2025")}, "dropped table shop.log_2024 2026-03-01"},
+		"a leftover of gh-ost":            {[]string{filled("_orders_20260301120000_del", "n", 1, 280), ""}, ""},
+		"one without its table":           {[]string{filled("_carts_old", "n", 1, 9), ""}, "dropped table shop._carts_old 2026-03-01"},
 		"its last night":                  {[]string{filled("_orders_new", "id", 1, 280), ""}, ""},
 		"the old form of a changed table": {[]string{rows(1, 50), filled("extra", "m", 1001, 1050) + filled("_extra_old", "n", 1, 50), filled("extra", "m", 1001, 1055)}, ""},
 		"a table beside its old copy":     {[]string{rows(1, 50), rows(1, 51) + filled("copy", "n", 1, 50), filled("copy", "n", 1, 50)}, dropped + "2"},

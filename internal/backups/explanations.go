@@ -12,14 +12,13 @@ import (
 
 // A change is explained by the owner, by the logs, by a table with the same columns and rows, or by the history of the table itself.
 
-// minSharedRows is low, because the application goes on to change the rows of a table.
-const minSharedRows = 0.25
-
 // A load of undo or dump --replace leaves these, and the operator is told to drop them.
 var (
 	ownDatabase = regexp.MustCompile(`^lastwrite_[0-9a-f]{8}_`)
 	savedTable  = regexp.MustCompile(`_replaced_[0-9a-f]{8}$`)
 
+	// leftoverName has the table that pt-online-schema-change or gh-ost has copied (github/gh-ost go/base/context.go GetOldTableName).
+	leftoverName = regexp.MustCompile(`^_(.+?)(?:_\d{14})?_(?:old|new|del|gho)$`)
 	// periodInName matches a year with a month or a week, and any day. The table of a whole year is seldom meant to expire.
 	periodInName = regexp.MustCompile(`20\d\d(_?[a-zA-Z]?\d{1,2}){1,2}`)
 )
@@ -194,6 +193,8 @@ func sharedRows(a *Backup, ofA sqldump.TableName, b *Backup, ofB sqldump.TableNa
 
 // wasRenamed reports whether the later backup has a new table with the columns and the rows of one that it lacks.
 func (d *difference) wasRenamed(table sqldump.TableName) bool {
+	const minSharedRows = 0.25 // the application goes on to change the rows
+
 	rows := d.earlier.catalog.rows[table]
 	return slices.ContainsFunc(d.later.tablesOfShape(d.earlier.Summary.Shapes[table]), func(twin sqldump.TableName) bool {
 		_, wasThere := d.earlier.catalog.rows[twin]
@@ -201,24 +202,16 @@ func (d *difference) wasRenamed(table sqldump.TableName) bool {
 	})
 }
 
-// wasLeftover reports whether a table was the copy that an online schema change makes of one that is still there. pt-online-schema-change
-// and gh-ost name that _TABLE_old, _TABLE_del and so on. Any other copy may have got rows of its own, which its first rows do not show.
+// wasLeftover reports whether an online schema change has made a table, as a copy of one that is still there.
+// Any other copy may have got rows of its own, which its first rows do not show.
 func (d *difference) wasLeftover(table sqldump.TableName) bool {
-	counts := d.countsOf(table)
-	if len(counts) == 0 {
+	m := leftoverName.FindStringSubmatch(table.Table)
+	if m == nil {
 		return false
 	}
 
-	beforeCopy := d.past[min(len(counts), len(d.past)-1)]
-	for _, witness := range []*Backup{d.earlier, beforeCopy} {
-		for _, original := range witness.tablesOfShape(d.earlier.Summary.Shapes[table]) {
-			isNamedAfterIt := original.Database == table.Database && strings.HasPrefix(table.Table, "_"+original.Table+"_")
-			if isNamedAfterIt && 2*d.later.catalog.rows[original] >= counts[0] && sharedRows(d.earlier, table, witness, original) >= minSharedRows {
-				return true
-			}
-		}
-	}
-	return false
+	rows, isThere := d.later.catalog.rows[sqldump.TableName{Database: table.Database, Table: m[1]}]
+	return isThere && 2*rows >= d.earlier.catalog.rows[table]
 }
 
 func (b *Backup) tablesOfShape(shape uint32) []sqldump.TableName {
