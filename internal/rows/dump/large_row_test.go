@@ -17,7 +17,8 @@ func TestLargeRowsLoadWithDefaultSettings(t *testing.T) {
 	s := newSite(t, realserver.Options{Init: map[string]string{"innodb_log_file_size": "96M"}})
 	s.sql(`CREATE DATABASE shop; USE shop; SET NAMES utf8mb4;
 		CREATE TABLE scans (id INT PRIMARY KEY, title TEXT, front LONGBLOB, back LONGTEXT CHARSET utf8mb4);
-		INSERT INTO scans VALUES (1, 'small', X'00ff', NULL), (2, CONCAT(CHAR(92, 39 USING utf8mb4), ',X', CHAR(39 USING utf8mb4), REPEAT('ab', 300)), REPEAT(X'fe01ff', 5000000), ''),
+		INSERT INTO scans VALUES (1, 'small', X'00ff', NULL),
+			(2, CONCAT(CHAR(92, 39 USING utf8mb4), ',X', CHAR(39 USING utf8mb4), REPEAT('ab', 300)), REPEAT(X'fe01ff', 5000000), ''),
 			(3, NULL, REPEAT(X'80', 5000000), REPEAT(CONCAT('é', CHAR(1)), 2000000)), (4, 'last', '', '');
 		SET GLOBAL max_allowed_packet = 33554432`)
 	s.sql("CREATE DATABASE film; CREATE TABLE film.reels (body LONGBLOB); INSERT INTO film.reels VALUES (REPEAT(X'ff', 17000000))")

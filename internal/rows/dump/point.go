@@ -120,7 +120,8 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	all := append(j.Plan.Tables(), lists.Map(j.Plan.Unreplayed(), func(t pointintime.UnreplayedTable) pointintime.Name { return t.Name })...)
 	names := prose.JoinFirst(lists.Map(all, func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
-	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", cmp.Or(names, "no table"), prose.If(j.Into != "", " for the database %s", j.Into), prose.Count(rows, "row"), base)
+	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", cmp.Or(names, "no table"), prose.If(j.Into != "", " for the database %s", j.Into),
+		prose.Count(rows, "row"), base)
 	if j.Plan.Point.Log != "" {
 		changes := prose.Count(counts.Rows, "row change") + prose.If(counts.Statements > 0, ", %s", prose.Count(counts.Statements, "statement")) +
 			" and " + prose.Count(counts.SchemaChanges, "schema change")
@@ -186,14 +187,22 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		prose.Count(result.InSystemZone, "statement"), prose.If(j.Plan.Origin.IsKnown(), " on another server than the source,"), replay.TimeZoneOption)
 	rounded := j.Plan.Rounded()
 	add(len(rounded) > 0, "An SQL dump rounds the FLOAT values of %s to six digits. Restored values may be rounded, and a replayed statement that tests one "+
-		"may match other rows.%s A physical backup is exact.", join(rounded), prose.If(j.Replaces || j.Plan.IsUndo(), " A live value within that rounding stays."))
+		"may match other rows.%s A physical backup is exact.", join(rounded),
+		prose.If(j.IsLive() || j.Plan.IsUndo(), " A live value within that rounding stays."))
 	notes = append(notes, j.LeftOut...)
 
-	add(j.Replaces, "%s", j.Plan.Origin.Describe())
+	add(j.IsLive(), "%s", j.Plan.Origin.Describe())
 	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
 		"lastwrite undo keeps them.", join(result.Saved))
 	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))
-	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.Replaces || j.Plan.IsUndo()) {
+	add(j.PutBack != "" && len(j.Plan.Children()) > 0, "Foreign keys lead from %s to these tables. If a cascade has reached those, add them to --table.",
+		join(j.Plan.Children()))
+	add(j.PutBack == pointintime.CountOnly, "The load changes no live row. It counts the rows that the live tables lack, and those that differ.")
+	add(j.PutBack == pointintime.MissingRows,
+		"The load inserts the rows that the live tables lack, also those that were deleted on purpose. It lists those that differ.")
+	add(j.PutBack == pointintime.AllRows,
+		"The load inserts the rows that the live tables lack, and discards all later updates of the others. It saves their live values.")
+	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.IsLive() || j.Plan.IsUndo()) {
 		written := j.Plan.TriggersWriteTables()
 		add(true, "The load stops if it would fire the %s %s. %s", prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown),
 			prose.Either(written == "", "To allow that, add --init-command='"+pointintime.FireTriggers+"'.",
@@ -229,10 +238,10 @@ func (j Staged) load(ctx context.Context, out *output, e Entry, part pointintime
 // laterObjects returns the objects that follow the tables. A copy in another database gets none: they would act on the original tables.
 // Where tables are replaced, those of the server stay.
 func (j Staged) laterObjects() (objects []object, notes []string) {
-	if j.Into != "" || j.Replaces {
+	if j.Flag() != "" {
 		names := lists.Map(j.Plan.Objects, func(o *pointintime.Object) string { return o.Kind + " " + o.Name.String() })
 		if len(names) > 0 {
-			notes = []string{"Not included with " + prose.Either(j.Replaces, "--replace", "--into") + ": " + prose.JoinFirst(names, 5) + "."}
+			notes = []string{"Not included with " + j.Flag() + ": " + prose.JoinFirst(names, 5) + "."}
 		}
 		return nil, notes
 	}

@@ -145,11 +145,12 @@ func (s *stage) numberOf(t *table) int { return slices.Index(s.built, t) + 1 }
 // refuseUnmergeable stops the load before it does anything.
 func (s *stage) refuseUnmergeable() {
 	s.w.WriteString("SET @lastwrite_refusal = NULL, @lastwrite_is_applied = NULL, @lastwrite_steps = 0, @lastwrite_changed = 0, @lastwrite_saved = 0;\n")
+	advice := prose.Either(s.PutBack == "", "use dump --until without --replace", "leave it out of --table; dump it without --put-back")
 	for _, t := range s.built {
 		// Other engines cannot roll back, and the history of a system-versioned table would record the changes as new ones.
 		isPlain := isTable(t.name()) + " AND table_type = 'BASE TABLE' AND engine = 'InnoDB'"
 		s.stopIf("''", "DUAL WHERE NOT EXISTS (SELECT 1 FROM information_schema.tables WHERE "+isPlain+")",
-			t.name().String()+" is missing or no plain InnoDB table; use dump --until without --replace")
+			t.name().String()+" is missing or no plain InnoDB table; "+advice)
 	}
 
 	// A second load would reverse what clients have written since the first, wherever that looks like the mistake.
@@ -190,6 +191,9 @@ func (s *stage) installProcedures() {
 	files, _ := procedures.ReadDir("procedures") // embedded files can be read
 	var script strings.Builder
 	for _, f := range files {
+		if f.Name() == putBackProcedures && s.PutBack == "" {
+			continue
+		}
 		text, _ := procedures.ReadFile("procedures/" + f.Name())
 		fmt.Fprintf(&script, "\nDELIMITER ;;\n%sDELIMITER ;\n", qualifier.Replace(string(text)))
 	}
@@ -215,10 +219,14 @@ func (s *stage) withoutLogging(statements int, write func()) {
 
 func (s *stage) createTemporaryTables() {
 	for _, definition := range temporaryTables {
-		name, _, _ := strings.Cut(definition, " ")
-		s.run("DROP TEMPORARY TABLE IF EXISTS %s.%s", s.work(), name) // of an earlier load in this session
-		s.run("CREATE TEMPORARY TABLE %s.%s ENGINE = InnoDB", s.work(), definition)
+		s.createTemporaryTable(definition)
 	}
+}
+
+func (s *stage) createTemporaryTable(definition string) {
+	name, _, _ := strings.Cut(definition, " ")
+	s.run("DROP TEMPORARY TABLE IF EXISTS %s.%s", s.work(), name) // of an earlier load in this session
+	s.run("CREATE TEMPORARY TABLE %s.%s ENGINE = InnoDB", s.work(), definition)
 }
 
 // call runs a procedure. A failure of any other statement may have left its tables incomplete, but only apply_changes writes live ones.
@@ -240,7 +248,13 @@ func (s *stage) applyDifference() {
 	s.refuseUnknownZone()
 	if s.Replaces {
 		s.saveAndCompare()
+	} else if s.PutBack != "" {
+		s.compareWithLive()
 	}
+	if s.PutBack == CountOnly {
+		return
+	}
+
 	s.refuseUnknownChildren()
 	s.call("prepare_changes(%s)", prose.Either(s.TriggersWriteTables() == "", "@lastwrite_fire_triggers <=> 1", "FALSE"))
 
@@ -265,10 +279,15 @@ func (s *stage) saveAndCompare() {
 		s.run("SET @lastwrite_saved = @lastwrite_saved + %s", isGoingOn)
 		s.executeIf(isGoingOn, "CREATE TABLE %s LIKE %s", saved, quoted(t.name()))
 		s.copyRows(t.name(), s.savedName(t), isGoingOn)
-		s.executeIf(isGoingOn, "CALL %s.add_table(%s, %s, %s)", s.work(), s.stagedArguments(t), literal(quoted(s.stagedName(t))), literal(saved))
-		s.addZoneSteps(t)
-		s.executeIf(isGoingOn, "CALL %s.perform(%d, 'compare')", s.work(), s.numberOf(t))
+		s.compareWith(t, s.savedName(t))
 	}
+}
+
+// compareWith records the difference between a staged table and a later state of it.
+func (s *stage) compareWith(t *table, later Name) {
+	s.executeIf(isGoingOn, "CALL %s.add_table(%s, %s, %s)", s.work(), s.stagedArguments(t), literal(quoted(s.stagedName(t))), literal(quoted(later)))
+	s.addZoneSteps(t)
+	s.executeIf(isGoingOn, "CALL %s.perform(%d, 'compare')", s.work(), s.numberOf(t))
 }
 
 func (s *stage) executeIf(condition, format string, args ...any) {
@@ -292,6 +311,8 @@ func (s *stage) cleanUp() {
 	s.executeIf(isApplied, "SELECT SUM(withheld) INTO @lastwrite_withheld FROM %s.summary", s.results())
 	if s.Replaces { // the saved copy stops a second load
 		s.executeIf(isApplied, "SET @found = @lastwrite_withheld")
+	} else if s.PutBack != "" {
+		s.noteWhetherResultsStay()
 	}
 	s.dropDatabases()
 	fmt.Fprintf(s.w, "DROP DATABASE IF EXISTS %s;\nSET foreign_key_checks = 1;\n", s.work())

@@ -41,6 +41,25 @@ type Source struct {
 type Destination struct {
 	Into     string // the database for all tables, "" for their own
 	Replaces bool   // the tables exist, and get these rows
+
+	PutBack PutBack // the tables exist, and keep their other rows
+	Where   string  // the operator's SQL condition for the rows that are put back, "" for all
+}
+
+// IsLive reports whether the rows go into tables that exist.
+func (d Destination) IsLive() bool { return d.Replaces || d.PutBack != "" }
+
+// Flag returns the flag of dump that selects the destination, "" for the zero value.
+func (d Destination) Flag() string {
+	switch {
+	case d.Replaces:
+		return "--replace"
+	case d.PutBack != "":
+		return "--put-back"
+	case d.Into != "":
+		return "--into"
+	}
+	return ""
 }
 
 // A Result says what the SQL does.
@@ -88,7 +107,7 @@ func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, from 
 	}
 
 	write := s.create
-	if to.Replaces || p.IsUndo() {
+	if to.IsLive() || p.IsUndo() {
 		write = s.merge
 	}
 	if err := write(ctx, from); err != nil {
@@ -99,6 +118,9 @@ func (p *Plan) Write(ctx context.Context, w *bufio.Writer, to Destination, from 
 
 func (p *Plan) digest(to Destination) string {
 	identity := fmt.Append(nil, p.Tables(), p.Point, to.Into)
+	if to.PutBack != "" { // the results of one request must not stop another
+		identity = fmt.Append(identity, p.schema.backup.Name, to.PutBack, to.Where)
+	}
 	for _, r := range p.runs {
 		identity = fmt.Append(identity, r.start, r.last-r.first)
 	}
@@ -152,14 +174,14 @@ func (s *stage) dropDatabases() {
 func (p *Plan) Check(to Destination) error {
 	into := to.Into
 	byName := map[string]Name{}
-	if to.Replaces && len(p.unreplayed) > 0 {
-		return fmt.Errorf("%s is no table of InnoDB, which --replace needs; leave it out, or make a copy with --into", p.unreplayed[0].name())
+	if to.IsLive() && len(p.unreplayed) > 0 {
+		return fmt.Errorf("%s is no table of InnoDB, which %s needs; leave it out, or make a copy with --into", p.unreplayed[0].name(), to.Flag())
 	}
 
 	needed, _ := needsOf(p.tables)
 	for _, t := range slices.Concat(needed, p.unreplayed) {
-		if to.Replaces && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
-			return fmt.Errorf("%s is or uses a sequence, which --replace does not support; make a copy with --into", t.name())
+		if to.IsLive() && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
+			return fmt.Errorf("%s is or uses a sequence, which %s does not support; make a copy with --into", t.name(), to.Flag())
 		}
 		for _, c := range append([]*change{{to: t.first}}, t.changes...) {
 			_, isPlainTable := sqltext.Identifier(c.to.table)

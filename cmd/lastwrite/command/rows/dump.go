@@ -28,6 +28,8 @@ type dumpOptions struct {
 	Format      string
 	Out         string
 	Into        string
+	PutBack     string
+	Where       string
 	Definition  string
 	KeyFile     string
 	List        bool
@@ -51,6 +53,7 @@ func NewDump(env invocation.Env) *cobra.Command {
 		Long: `dump writes tables as SQL, without a server. PATH is a data directory, a backup,
 an SQL dump or an .ibd file of MariaDB or MySQL, or a cowsql or dqlite node.
 With --until, it adds the changes from the binary logs, up to that point.
+With --put-back, the SQL gives live tables the rows that they lack.
 
 A damaged page does not end the dump. The summary on standard error lists the
 lost rows, and how many of them each OTHER_NODE has. The exit status is then 1,
@@ -84,6 +87,8 @@ and the SQL ends with an error. mysql and sys are dumped only with --table.`,
 	o.AddUntilFlag(cmd.Flags())
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
 	cmd.Flags().BoolVar(&o.Replace, "replace", false, "give the live tables these rows, and save theirs beside them")
+	cmd.Flags().StringVar(&o.PutBack, "put-back", "", "`ROWS` for the live tables: count (none), missing, or all")
+	cmd.Flags().StringVar(&o.Where, "where", "", "put back only the rows that meet this SQL `CONDITION`")
 	cmd.Flags().StringVar(&o.Format, "format", string(dump.SQL), "write the rows as `KIND`: sql or jsonl")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write one file for each table into this new `DIR` (default: standard output)")
 	cmd.Flags().StringVar(&o.Definition, "definition", "", "take missing definitions from this schema or .frm `FILE`")
@@ -91,7 +96,7 @@ and the SQL ends with an error. mysql and sys are dumped only with --table.`,
 	cmd.Flags().BoolVar(&o.Accounts, "accounts", false, "also write MariaDB's accounts, with their password hashes")
 	cmd.Flags().BoolVar(&o.List, "list", false, "print the tables and their sizes, and no rows")
 	cmd.Flags().BoolVar(&o.Unrecovered, "unrecovered", false, "read the pages as they are if the log cannot be applied")
-	invocation.ListFirst(cmd, "table", "list", "until", "into", "replace", "out")
+	invocation.ListFirst(cmd, "table", "list", "until", "into", "replace", "put-back", "where", "out")
 	return cmd
 }
 

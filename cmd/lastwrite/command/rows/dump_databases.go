@@ -28,8 +28,8 @@ type databaseDump struct {
 
 // dumpEachDatabase follows a refusal to take all tables from one backup. It returns that refusal unless each database has its own dump.
 func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o *dumpOptions, refusal error) error {
-	// A replacement is one transaction, and --into is one database.
-	if o.Replace || o.Into != "" || o.Node != "" || slices.Contains(args, "-") {
+	// A change of live rows is one transaction, and --into is one database.
+	if o.destination().IsLive() || o.Into != "" || o.Node != "" || slices.Contains(args, "-") {
 		return refusal
 	}
 

@@ -280,7 +280,7 @@ func (in *dumpInput) checkOmissionsOf(b *backups.Backup, source *dump.Source, na
 
 		text := b.Name + prose.Either(omission == sqldump.AllRows, " was made without the rows of ", " was made with --where, so it has only some rows of ") +
 			invocation.ShortList(lists.Map(affected, pointintime.Name.String))
-		switch changesLiveRows := o.Replace || o.mistake != nil; {
+		switch changesLiveRows := o.destination().IsLive() || o.mistake != nil; {
 		case changesLiveRows && omission == sqldump.AllRows:
 			return errors.New(text + "; pass a backup that has them")
 		case changesLiveRows && !in.choice.IsNamed:
@@ -291,9 +291,9 @@ func (in *dumpInput) checkOmissionsOf(b *backups.Backup, source *dump.Source, na
 	return nil
 }
 
-// refuseNamesakes keeps --replace from changing the tables of several databases for one name without a database.
+// refuseNamesakes keeps --replace and --put-back from changing the tables of several databases for one name without a database.
 func (in *dumpInput) refuseNamesakes(plan *pointintime.Plan) error {
-	if !in.options.Replace {
+	if !in.options.destination().IsLive() {
 		return nil
 	}
 
@@ -301,7 +301,8 @@ func (in *dumpInput) refuseNamesakes(plan *pointintime.Plan) error {
 		namesakes := lists.Where(plan.Tables(), func(n pointintime.Name) bool { return n.Object == strings.Trim(name, "` ") })
 		if len(namesakes) > 1 {
 			lines := lists.Map(namesakes, func(n pointintime.Name) string { return "  " + in.env.LineWith("--table", n.String()) })
-			return fmt.Errorf("several databases have a table %s; name the one to replace:\n%s", name, strings.Join(lines, "\n"))
+			verb := prose.Either(in.options.Replace, "replace", "change")
+			return fmt.Errorf("several databases have a table %s; name the one to %s:\n%s", name, verb, strings.Join(lines, "\n"))
 		}
 	}
 	return nil

@@ -62,6 +62,11 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 		p.Line("Load it as an account with all privileges:")
 		p.Line("%s < %s", prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"), recovery.Words([]string{filepath.Join(o.Out, dump.StagedFile)}))
 	}
+	if o.destination().PutBack == pointintime.CountOnly && o.Out == "" && !o.Quiet {
+		p := invocation.Printer{Writer: in.env.Stderr}
+		p.Line("To insert the missing rows, or only those that meet --where CONDITION:")
+		p.Line("%s | %s", in.env.LineWith("--put-back", string(pointintime.MissingRows)), prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"))
+	}
 	return summary.IsComplete(), summary.InputError
 }
 

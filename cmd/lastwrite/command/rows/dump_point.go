@@ -24,13 +24,17 @@ import (
 )
 
 // isStaged reports whether the tables are built in a database of their own, and then renamed.
-func (o *dumpOptions) isStaged() bool { return o.Until+o.Into != "" || o.Replace }
+func (o *dumpOptions) isStaged() bool { return o.Until+o.Into != "" || o.destination().IsLive() }
 
 func (o *dumpOptions) destination() pointintime.Destination {
-	return pointintime.Destination{Into: o.Into, Replaces: o.Replace}
+	return pointintime.Destination{Into: o.Into, Replaces: o.Replace, PutBack: pointintime.PutBack(o.PutBack), Where: o.Where}
 }
 
 func (o *dumpOptions) checkStaged() error {
+	if err := o.checkPutBack(); err != nil {
+		return err
+	}
+
 	switch {
 	case !o.isStaged():
 		return nil
@@ -98,7 +102,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	if p := cmp.Or(in.choice.Point, in.choice.Source); p != nil {
 		plan.Origin = p.Origin()
 	}
-	if o.Replace && !plan.Origin.IsKnown() {
+	if o.destination().IsLive() && !plan.Origin.IsKnown() {
 		plan.Origin = in.originOfDirectory(ctx)
 	}
 	if o.mistake != nil {
@@ -176,17 +180,25 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	if len(r.Reasons) > shown {
 		lines = append(lines, "and "+prose.Count(len(r.Reasons)-shown, "more table"))
 	}
+	p := in.choice.Point
+	lacksLogs := p != nil && in.choice.Shortfall != "" && p.Replay.Transactions == 0
 	switch {
 	case r.Latest.Log != "":
 		when := prose.Either(r.LatestTime.IsZero(), "the backup itself", logs.Clock(r.LatestTime))
 		lines = append(lines, fmt.Sprintf("nothing was written; the latest exact point is %s (%s)", recovery.Line("--until %s", r.Latest.String()), when))
+	case p != nil:
+		named := recovery.Line("--choose %s", p.Backup.Name) // the newest one may be from after the point
+		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until, and add "+named)
 	case in.options.Until != "":
 		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
+	}
+	if lacksLogs {
+		lines = append(lines, offerPutBack(p, "the last backup before that point", recovery.Words(paths)+in.options.InputFlags(), in.options.Tables))
 	}
 	if patterns := in.options.patternsOfRest(r); len(patterns) > 0 {
 		lines = append(lines, "to write the other tables as of the point (views and routines only with NAME.*):", in.env.LineWith("--table", patterns...))
 	}
-	if r.IsReachable && in.choice.Point != nil {
+	if r.IsReachable && p != nil {
 		lines = append(lines, in.wholeRestore(paths))
 	}
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(strings.Join(lines, "\n"))}

@@ -93,9 +93,12 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	isLoneMySQL := len(a.Nodes()) == 1 && a.Nodes()[0].Product == "mysql"
 	hasNoNode := err != nil && len(a.Nodes()) == 0
 	isStandalone := isLoneMySQL || isLoneNodeWithoutCache && a.Nodes()[0].Standalone
+	hasNoTransactions := isStandalone || isLoneNodeWithoutCache && o.List || hasNoNode
 	switch {
 	case o.Undo && isStandalone && binlogs.HasSeqnos:
 		return errSeqnoInLogs
+	case hasNoTransactions && binlogs.HasBackups && (o.Undo || o.Suggests):
+		return refuseUndoWithoutLogs(ctx, env, args, o, from)
 	case isStandalone, o.List && (isLoneNodeWithoutCache || hasNoNode):
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errNoTransactions}
 	case err != nil:

@@ -1,0 +1,84 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/rows/dump"
+	"github.com/lastwrite/lastwrite/internal/rows/handback"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/prose"
+)
+
+func (o *dumpOptions) checkPutBack() error {
+	kinds := []pointintime.PutBack{pointintime.CountOnly, pointintime.MissingRows, pointintime.AllRows}
+	isOtherOutput := o.Into != "" || o.Replace || o.List || o.Format != string(dump.SQL)
+	switch {
+	case o.PutBack == "" && o.Where != "":
+		return invocation.Usage("--where needs --put-back")
+	case o.PutBack == "":
+		return nil
+	case !slices.Contains(kinds, o.destination().PutBack):
+		return invocation.Usage("--put-back %s: must be count, missing or all", o.PutBack)
+	case len(o.Tables) == 0:
+		return invocation.Usage("--put-back needs --table; a database is 'NAME.*'")
+	case isOtherOutput || o.Accounts || o.Unrecovered:
+		return invocation.Usage("--put-back cannot be combined with --into, --replace, --list, --format, --accounts or --unrecovered")
+	}
+	return nil
+}
+
+// offerPutBack returns the advice for a backup that no logs continue. which describes it, and input has the paths and their flags.
+func offerPutBack(p *backups.Point, which, input string, selected []string) string {
+	return fmt.Sprintf("%s is %s, of %s; to count the rows that it has and the live tables lack:\n%s", which, p.Backup.Name, backups.DescribeTime(p.Time()),
+		countCommand(input+recovery.Line(" --choose %s", p.Backup.Name), selected, p.Origin().IsMySQL))
+}
+
+func countCommand(input string, selected []string, isMySQL bool) string {
+	patterns := cmp.Or(invocation.RepeatFlag("--table", selected), " --table 'DB.*'")
+	return "lastwrite dump " + input + patterns + " --put-back count | " + prose.Either(isMySQL, "mysql", "mariadb")
+}
+
+// refuseUndoWithoutLogs offers the rows of the last backup before the mistake, or of the newest one if its time is not known.
+func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []string, o *invocation.ExtractOptions, from handback.Bound) error {
+	search := o.InputOptions
+	search.Until, search.StopsAtBackup = "end", true
+	which, hint := "the newest backup", "\nif that is from after the mistake, run undo again with --from 'DATE TIME'"
+	if !from.Time.IsZero() && !invocation.IsTimeOfDay(o.From) { // only logs would show the day
+		search.Until, which, hint = from.Time.UTC().Format(time.RFC3339), "the last backup before that time", ""
+	}
+
+	chosen := choice.Tables{Matches: tables.NewSelection(o.Tables).Has}
+	search.Chooser = chosen.Choose
+	env.Stderr = io.Discard // the caller prints the same remarks on the inputs
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &search)
+	if err == nil {
+		a.Close()
+	}
+
+	input := recovery.Words(args) + o.InputFlags()
+	_, isUndecided := errors.AsType[*invocation.UndecidedError](err)
+	advice := ""
+	switch {
+	case err == nil && chosen.Point != nil:
+		advice = "\n" + offerPutBack(chosen.Point, which, input, o.Tables) + hint
+	case isUndecided && len(o.Tables) == 0:
+		advice = "\nto put back the rows of a backup instead, run undo again with --table 'DB.*'"
+	case isUndecided:
+		advice = "\nto count the rows that a backup from before the mistake has and the live tables lack:\n" +
+			countCommand(input+" --choose BACKUP", o.Tables, false)
+	case chosen.Refusal != "":
+		advice = "\n" + chosen.Refusal
+	}
+	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: cmp.Or(ctx.Err(), fmt.Errorf("%w%s", errNoTransactions, advice))}
+}

@@ -1,0 +1,160 @@
+package dump_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
+)
+
+const library = `CREATE DATABASE shop; USE shop;
+	CREATE TABLE readers (id INT PRIMARY KEY AUTO_INCREMENT, card CHAR(4) UNIQUE, town CHAR(9), sponsor INT,
+		FOREIGN KEY (sponsor) REFERENCES readers (id) ON DELETE CASCADE);
+	CREATE TABLE loans (id INT PRIMARY KEY AUTO_INCREMENT, reader INT, days INT, FOREIGN KEY (reader) REFERENCES readers (id) ON DELETE CASCADE);
+	CREATE TABLE fines (loan INT, cents INT, FOREIGN KEY (loan) REFERENCES loans (id) ON DELETE CASCADE);
+	CREATE TABLE comments (id INT PRIMARY KEY, reader INT, FOREIGN KEY (reader) REFERENCES readers (id) ON DELETE SET NULL);
+	INSERT INTO readers VALUES (1, 'a', 'Ulm', NULL), (2, 'b', 'Ulm', NULL), (4, 'd', 'Hof', NULL), (3, 'c', 'Hof', 4);
+	INSERT INTO loans SELECT seq, seq % 4 + 1, 7 FROM seq_1_to_8; INSERT INTO fines VALUES (2, 50), (2, 50), (4, 10); INSERT INTO comments VALUES (1, 1), (2, 4)`
+
+const rowsOfLibrary = "SELECT * FROM shop.readers ORDER BY 1; SELECT * FROM shop.loans ORDER BY 1; SELECT * FROM shop.fines ORDER BY 1, 2"
+
+// newLibrary has no binary log, and a dump from before the mistake.
+func newLibrary(t *testing.T) site {
+	s := newSite(t, realserver.Options{})
+	s.sql(library)
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop-1.sql")
+	return s
+}
+
+func (s site) putBack(flags ...string) (output string, err error) {
+	s.Helper()
+	sql, _ := run(s.T, 0, append([]string{"dump", s.folder}, flags...)...)
+	return s.node.SQL(s.Context(), sql)
+}
+
+func (s site) leftovers() string { return s.sql("SHOW DATABASES LIKE 'lastwrite%'") }
+
+// printedDump returns the arguments of the dump that a screen advises. They have no spaces.
+func printedDump(t *testing.T, screen string) []string {
+	t.Helper()
+	m := regexp.MustCompile(`lastwrite (dump .*) \| mariadb`).FindStringSubmatch(screen)
+	require.NotNil(t, m, screen)
+	return strings.Fields(strings.ReplaceAll(m[1], "'", ""))
+}
+
+func TestRowsComeBackFromADumpAloneByTheScreens(t *testing.T) {
+	t.Parallel()
+	s := newLibrary(t)
+	const later = `USE shop; INSERT INTO readers VALUES (5, 'e', 'Aue', 1); INSERT INTO loans VALUES (9, 5, 1); UPDATE loans SET days = 14 WHERE id = 4;`
+	want := s.sql("BEGIN; " + later + rowsOfLibrary + "; ROLLBACK")
+
+	// The times of dumps have whole seconds. The second one has the mistake.
+	time.Sleep(2 * time.Second)
+	moment := time.Now().Format(time.RFC3339)
+	time.Sleep(2 * time.Second)
+	s.sql("DELETE FROM shop.readers WHERE id = 4; " + later)
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop-2.sql")
+	mistaken := s.sql(rowsOfLibrary)
+
+	_, offer := run(t, 4, "dump", s.folder, "--table", "shop.*", "--until", moment)
+	_, screen := run(t, 4, "undo", s.folder, "--table", "shop.*", "--from", moment)
+	require.Equal(t, printedDump(t, offer), printedDump(t, screen))
+	_, newest := run(t, 4, "undo", s.folder)
+	assert.Contains(t, newest, "--choose shop-2 --table 'DB.*' --put-back count")
+	_, beside := run(t, 4, "undo", s.folder, s.node.Dir, "--table", "shop.*", "--at", moment, "--out", t.TempDir()+"/undo")
+	run(t, 0, printedDump(t, beside)...)
+
+	sql, screen := run(t, 0, printedDump(t, screen)...)
+	counts := s.sql(sql)
+	for _, line := range []string{"shop.readers\t2\t0", "shop.loans\t4\t1", "shop.fines\t2\tno key", "shop.comments\t0\t1", "shop.loans\t4\n"} {
+		assert.Contains(t, counts, line)
+	}
+	assert.Equal(t, mistaken, s.sql(rowsOfLibrary))
+	assert.Empty(t, s.leftovers())
+
+	sql, _ = run(t, 0, printedDump(t, screen)...)
+	output := s.sql(sql)
+	assert.Equal(t, want, s.sql(rowsOfLibrary))
+	assert.Equal(t, "1\t1\n2\tNULL\n", s.sql("SELECT * FROM shop.comments ORDER BY 1"))
+	differing := regexp.MustCompile(`shop.loans\t4\t1\t(\S+)`).FindStringSubmatch(output)
+	require.NotNil(t, differing, output)
+	assert.Equal(t, "backup\t7\nlive\t14\n", s.sql("SELECT lastwrite_action, days FROM "+differing[1]))
+
+	_, err := s.putBack("--choose", "shop-1", "--table", "shop.comments,shop.loans", "--put-back", "all", "--where", "reader = 4")
+	require.NoError(t, err)
+	assert.Equal(t, "1\t1\n2\t4\n", s.sql("SELECT * FROM shop.comments ORDER BY 1"))
+	assert.Equal(t, want, s.sql(rowsOfLibrary))
+}
+
+func TestPutBackFollowsItsCondition(t *testing.T) {
+	t.Parallel()
+	s := newLibrary(t)
+	s.sql("DELETE FROM shop.readers")
+
+	for _, condition := range []string{"twon = 'Hof'", "1); DROP DATABASE shop; DO (1"} {
+		_, err := s.putBack("--table", "shop.readers", "--put-back", "missing", "--where", condition)
+		require.ErrorContains(t, err, "nothing was changed: --where fails for shop.readers")
+		assert.Empty(t, s.leftovers())
+	}
+
+	_, err := s.putBack("--table", "shop.readers", "--put-back", "missing", "--where", "town = 'Hof' -- only these")
+	require.NoError(t, err)
+	_, err = s.putBack("--table", "shop.loans", "--put-back", "missing", "--where", "reader IN (SELECT id FROM shop.readers)")
+	require.NoError(t, err)
+	assert.Equal(t, "3,4\n2,3,6,7\n", s.sql("SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.readers; SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.loans"))
+	assert.Empty(t, s.leftovers())
+}
+
+func TestPutBackWithholdsWhatWouldHarmLaterWrites(t *testing.T) {
+	t.Parallel()
+	s := newLibrary(t)
+	s.sql("USE shop; DELETE FROM readers WHERE id = 2; INSERT INTO readers VALUES (6, 'b', 'Aue', NULL); UPDATE fines SET cents = 11 WHERE loan = 4")
+	want := s.sql(rowsOfLibrary)
+
+	// The card is taken, the loans then lack their reader, and the fine is not missing.
+	_, err := s.putBack("--table", "shop.*", "--put-back", "missing")
+	require.ErrorContains(t, err, "rows withheld: 4")
+	assert.Equal(t, want, s.sql(rowsOfLibrary))
+
+	s.sql("DELETE FROM shop.fines WHERE loan = 2 LIMIT 1")
+	_, err = s.putBack("--table", "shop.fines", "--put-back", "all")
+	require.NoError(t, err)
+	assert.Equal(t, "10\n11\n50\n50\n", s.sql("SELECT cents FROM shop.fines ORDER BY 1"))
+}
+
+func TestPutBackFromADataDirectoryOnGalera(t *testing.T) {
+	t.Parallel()
+	s := site{server: newServer(t, realserver.Options{})}
+	s.sql("DROP DATABASE shop; " + library)
+	want := s.sql(rowsOfLibrary)
+	s.folder = s.save("night")
+	s.start()
+
+	s.sql("USE shop; DELETE FROM readers WHERE id = 4; CREATE TRIGGER renew BEFORE INSERT ON loans FOR EACH ROW SET NEW.days = 28")
+	_, err := s.putBack("--table", "shop.*", "--put-back", "missing")
+	require.ErrorContains(t, err, "the trigger renew of shop.loans would fire")
+	assert.Empty(t, s.leftovers())
+
+	s.sql("DROP TRIGGER shop.renew")
+	_, err = s.putBack("--table", "shop.*", "--put-back", "missing")
+	require.NoError(t, err)
+	assert.Equal(t, want, s.sql(rowsOfLibrary))
+}
+
+func TestPutBackRefusesOtherFlags(t *testing.T) {
+	t.Parallel()
+	for flags, refusal := range map[string]string{
+		"--where id=1":                                 "needs --put-back",
+		"--put-back missing":                           "needs --table",
+		"--put-back some --table shop.orders":          "must be count, missing or all",
+		"--put-back all --table shop.orders --replace": "cannot be combined",
+	} {
+		_, message := run(t, 3, append([]string{"dump", shop}, strings.Fields(flags)...)...)
+		assert.Contains(t, message, refusal)
+	}
+}
