@@ -14,7 +14,7 @@ import (
 type Relatives struct {
 	// Children has the tables that the dump lacks, by their direct parents. It includes the children of these children.
 	Children map[sqldump.TableName][]sqldump.TableName
-	// Sources has the dump for each of them, with its logs. A child has none if no dump leads to the target without doubt.
+	// Sources has the dump for each of them and of Tables.Others, with its logs. A child has none if no dump leads to the target without doubt.
 	Sources map[sqldump.TableName]*backups.Point
 	// HasWhole says that there is a usable backup of the whole server.
 	HasWhole bool
@@ -30,13 +30,13 @@ func (t *Tables) findRelatives(ctx context.Context, f *backups.Folder, accepts f
 	}
 
 	r := &t.Relatives
-	r.Children, r.Sources = childrenOutside(own, f.Backups), map[sqldump.TableName]*backups.Point{}
+	r.Children, r.Sources = childrenOutside(own, t.Others, f.Backups), map[sqldump.TableName]*backups.Point{}
 	whole := lists.Where(f.Backups, func(b *backups.Backup) bool { return b.IsOfWholeServer() && accepts(b) })
 	r.HasWhole = len(whole) > 0
 	r.HasPhysical = slices.ContainsFunc(whole, func(b *backups.Backup) bool { return b.Kind != backups.Dump })
 
 	byDatabase := map[string][]sqldump.TableName{}
-	for _, children := range r.Children {
+	for _, children := range append(slices.Collect(maps.Values(r.Children)), t.Others) {
 		for _, child := range children {
 			byDatabase[child.Database] = append(byDatabase[child.Database], child)
 		}
@@ -49,8 +49,8 @@ func (t *Tables) findRelatives(ctx context.Context, f *backups.Folder, accepts f
 	}
 }
 
-// childrenOutside follows the foreign keys of all dumps that were read, from the tables of one.
-func childrenOutside(own *backups.Backup, all []*backups.Backup) map[sqldump.TableName][]sqldump.TableName {
+// childrenOutside follows the foreign keys of all dumps that were read, from the tables of one and some others.
+func childrenOutside(own *backups.Backup, others []sqldump.TableName, all []*backups.Backup) map[sqldump.TableName][]sqldump.TableName {
 	known := map[sqldump.TableName][]sqldump.TableName{}
 	for _, b := range lists.Where(all, func(b *backups.Backup) bool { return b.Summary != nil && b != own }) {
 		for child, parents := range b.Summary.Parents {
@@ -64,7 +64,7 @@ func childrenOutside(own *backups.Backup, all []*backups.Backup) map[sqldump.Tab
 	}
 
 	reached := map[sqldump.TableName][]sqldump.TableName{}
-	for queue := slices.Collect(maps.Keys(own.Summary.Shapes)); len(queue) > 0; queue = queue[1:] {
+	for queue := slices.AppendSeq(slices.Clone(others), maps.Keys(own.Summary.Shapes)); len(queue) > 0; queue = queue[1:] {
 		if parent := queue[0]; reached[parent] == nil && known[parent] != nil {
 			reached[parent] = known[parent]
 			queue = append(queue, known[parent]...)

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 // Tables chooses the source of some tables. With a target that is a backup and its logs. Without one it is a node,
@@ -27,6 +28,8 @@ type Tables struct {
 	Through logs.Offset
 	// NeedsWhole leaves out the dumps of a part of the server. It needs a target.
 	NeedsWhole bool
+	// Others has tables besides those of Matches, for which Relatives is to name dumps too.
+	Others []sqldump.TableName
 	// OnlyLists says that no row is read, so that a complete backup can stand in for a newer one without a question.
 	OnlyLists bool
 

@@ -47,6 +47,23 @@ func TestAnUndoTakesChildrenFromTheirOwnDumps(t *testing.T) {
 	}
 }
 
+func TestAnUndoOfSeveralDatabasesTakesTheDumpOfEach(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{Binlog: true})
+	s.sql(clubs)
+	for _, database := range []string{"mail", "club", "dues"} {
+		s.dumpEach(database)
+		s.join("ROW")
+	}
+
+	want := s.sql(rowsOfClubs)
+	at := s.mistake("BEGIN; UPDATE dues.fees SET cents = 0; DELETE FROM club.members WHERE id > 3; COMMIT")
+	s.archiveLogs()
+	sql, _ := s.undo(0, at)
+	s.pipe(sql)
+	assert.Equal(t, want, s.sql(rowsOfClubs))
+}
+
 func TestAnUndoNamesChildrenWhoseDumpDoesNotFit(t *testing.T) {
 	t.Parallel()
 	for cause, between := range map[string]string{

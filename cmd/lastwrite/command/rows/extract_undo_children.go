@@ -8,13 +8,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -27,11 +30,57 @@ type undoStage struct {
 	notes  []string
 }
 
+// openStage chooses the backups for the mistake in the options of an input.
+func (in *dumpInput) openStage(ctx context.Context, args []string) (undoStage, error) {
+	s := undoStage{dumpInput: in}
+	var err error
+	s.source, s.plan, err = in.prepareWithPages(ctx, args)
+	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided {
+		if joined, ok := s.ofEachDatabase(ctx, args); ok {
+			return joined, nil
+		}
+	}
+	if err != nil {
+		return s, err
+	}
+
+	s.paths = []string{in.choice.Point.Backup.Path}
+	return s.withChildren(ctx, args), nil
+}
+
+// ofEachDatabase is for a mistake whose events name several databases, of which no backup has all. That includes a cascade (measured with MySQL 9.6).
+func (s undoStage) ofEachDatabase(ctx context.Context, args []string) (_ undoStage, ok bool) {
+	written := lists.Map(s.options.mistake.Tables, func(p ddl.Place) sqldump.TableName { return sqldump.TableName{Database: p.Database, Table: p.Object} })
+	others := lists.Where(written, func(n sqldump.TableName) bool { return n.Database != written[0].Database })
+	if len(others) == 0 || s.options.Node != "" {
+		return s, false
+	}
+
+	first := undoStage{dumpInput: s.sibling(s.options)}
+	first.choice = choice.Tables{Through: s.options.mistake.End, Others: others}
+	first.choice.Matches = func(database, table string) bool {
+		return database == written[0].Database && slices.Contains(written, sqldump.TableName{Database: database, Table: table})
+	}
+	search := s.options.InputOptions
+	search.Chooser = first.choice.Choose
+	a, err := invocation.Analyse(ctx, first.env, invocation.Arguments(args), &search)
+	if err != nil {
+		return s, false
+	}
+	first.closers = append(first.closers, a.Close)
+	if first.choice.Dump == nil {
+		return s, false
+	}
+
+	joined, err := first.joinedWith(ctx, slices.Concat(others, first.childrenOf(written)), args)
+	return joined, err == nil
+}
+
 // withChildren returns a stage that also has the tables of other backups into which the mistake may have cascaded. If there is none, that is s.
 // The load asks the server for the children that no stage has, and stops at them.
 func (s undoStage) withChildren(ctx context.Context, args []string) undoStage {
 	// All tables of such a backup have one position, so no event between two positions can stand in its way.
-	children, r := s.children(), s.choice.Relatives
+	children, r := s.childrenOf(lists.Map(s.plan.Origins(), dumpedName)), s.choice.Relatives
 	if r.HasPhysical || r.HasWhole && len(children) > 0 {
 		if whole, err := s.ofWholeServer(ctx, args); err == nil && s.isPartOf(whole) {
 			return whole
@@ -60,12 +109,13 @@ func (s undoStage) isPartOf(other undoStage) bool {
 	return isSameEnd && !lacks && len(theirs) > len(own)
 }
 
-// children returns the tables of other dumps that refer to those of the plan, directly or not.
-func (s undoStage) children() (children []sqldump.TableName) {
-	queue := lists.Map(s.plan.Origins(), func(n pointintime.Name) sqldump.TableName {
-		return sqldump.TableName{Database: n.Database, Table: n.Object}
-	})
-	for ; len(queue) > 0; queue = queue[1:] {
+func dumpedName(n pointintime.Name) sqldump.TableName {
+	return sqldump.TableName{Database: n.Database, Table: n.Object}
+}
+
+// childrenOf returns the tables of other dumps that refer to some tables, directly or not.
+func (s undoStage) childrenOf(parents []sqldump.TableName) (children []sqldump.TableName) {
+	for queue := slices.Clone(parents); len(queue) > 0; queue = queue[1:] {
 		for _, child := range s.choice.Relatives.Children[queue[0]] {
 			if !slices.Contains(children, child) {
 				children, queue = append(children, child), append(queue, child)
@@ -97,7 +147,7 @@ func (s undoStage) ofWholeServer(ctx context.Context, args []string) (_ undoStag
 	return whole, err
 }
 
-// joinedWith stages the dump of s together with those of some children. The replay starts at the earliest of their positions.
+// joinedWith stages the dump of s together with those of some other tables. The replay starts at the earliest of their positions.
 func (s undoStage) joinedWith(ctx context.Context, children []sqldump.TableName, args []string) (_ undoStage, err error) {
 	points := []*backups.Point{s.choice.Point}
 	for _, child := range children {
@@ -118,7 +168,7 @@ func (s undoStage) joinedWith(ctx context.Context, children []sqldump.TableName,
 		}
 	}
 
-	joined.source.Header.Source = s.source.Header.Source
+	joined.source.Header.Source, _ = s.choice.Source.Provenance(ctx) // as in prepare, a summary does without it
 	joined.plan, err = joined.trace(ctx, joined.source, args)
 	return joined, err
 }

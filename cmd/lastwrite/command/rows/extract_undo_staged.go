@@ -158,16 +158,14 @@ func (u *undoStager) write(ctx context.Context, file string, direct *handback.Un
 	in := &dumpInput{env: u.env, options: o}
 	defer in.close()
 
-	source, plan, err := in.prepareWithPages(ctx, u.args)
+	stage, err := in.openStage(ctx, u.args)
 	if err != nil {
 		u.isUnprepared = true
 		return nil, err
 	}
-	if at := plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
-		return nil, errors.New("the logs that continue " + in.choice.Point.Backup.Name + " are not those of the selection")
+	if at := stage.plan.Origin; at.GTID != direct.InLogs.Origin.GTID || at.Start != direct.InLogs.Origin.Start {
+		return nil, errors.New("the logs that continue " + stage.choice.Point.Backup.Name + " are not those of the selection")
 	}
-
-	stage := undoStage{dumpInput: in, source: source, plan: plan, paths: []string{in.choice.Point.Backup.Path}}.withChildren(ctx, u.args)
 	return u.writeStage(ctx, file, direct, stage)
 }
 
