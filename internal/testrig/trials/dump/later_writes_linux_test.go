@@ -124,7 +124,10 @@ func TestLaterWritesAfterAMissingLog(t *testing.T) {
 	require.Error(t, err, output)
 	assert.Equal(t, "1\n1\n1\n", u.sql("SELECT paid FROM live.t ORDER BY id"))
 
-	u.sql("SET @lastwrite_allow_partial = 1;\n" + string(sql))
+	// That consent also accepts the withheld row, so the load lists it and ends without an error.
+	output, err = u.plainClient("SET @lastwrite_allow_partial = 1;\n" + string(sql))
+	require.NoError(t, err, output)
+	assert.Regexp(t, withheldTable, output)
 	assert.Equal(t, "0\n1\n0\n", u.sql("SELECT paid FROM live.t ORDER BY id"))
 }
 
