@@ -102,7 +102,7 @@ func followAnswers(t *testing.T, analysis string, seen map[string]bool) {
 		for _, line := range lines {
 			switch {
 			case !strings.HasPrefix(line, "lastwrite "), seen[line]:
-			case strings.Contains(line, "=DIRECTORY"), strings.HasPrefix(line, "lastwrite bundle "): // they need data that the case lacks
+			case strings.Contains(line, "=DIRECTORY"), strings.HasSuffix(line, " BACKUP"), strings.HasPrefix(line, "lastwrite bundle "): // the case lacks that data
 			case strings.HasPrefix(line, "lastwrite analyze ") && c.Answer.Now[0].Node != "": // of the bundles that the first step makes
 			case strings.HasPrefix(line, "lastwrite analyze "):
 				followAnswers(t, line, seen)
