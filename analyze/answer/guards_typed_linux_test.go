@@ -235,6 +235,10 @@ func restoreGuards() []guardCase {
 			covers: "check:RequireRelease", code: testOf(r.RequireRelease("mariadbd", shell.Cmd("mariadbd --version"))),
 			mocks: mocks{"mariadbd": "either 'Ver 11.8.9' 'Ver 10.11.9'"},
 		},
+		{
+			covers: "upgrade:NeedsUpgrade", code: "if " + r.NeedsUpgrade().Block() + "; then false; fi", // it passes if the upgrade is skipped
+			mocks: mocks{"mariadbd": "either 'Ver 11.8.9' 'Ver 12.3.3'"},
+		},
 		{covers: "check:RequireSpace", code: testOf(r.RequireSpace()...), mocks: mocks{"df": spaceAnswer}},
 		{covers: "check:RequireNoOtherDatabase", code: shortcuts + testOf(r.RequireNoOtherDatabase()), files: "d=data/$(either shop crm); mkdir $d; : >$d/t.frm"},
 		{

@@ -78,9 +78,16 @@ func (r *restoreRun) RequireRelease(server string, version shell.Code) recovery.
 	if r.Release == [2]int{} {
 		return demand(server+" is not installed", version)
 	}
-	release := fmt.Sprintf("%d.%d", r.Release[0], r.Release[1])
+
+	release := r.releaseName()
+	if r.mayUpgrade() {
+		return demand("the backup needs "+server+" of release "+release+" to "+newestForOldDumps,
+			shell.Pipe(version, recovery.Commandf("grep -qE %s", r.upgradePattern())))
+	}
 	return demand("the backup needs "+server+" of release "+release, shell.Pipe(version, recovery.Commandf("grep -qF %s", "Ver "+release+".")))
 }
+
+func (r *restoreRun) releaseName() string { return fmt.Sprintf("%d.%d", r.Release[0], r.Release[1]) }
 
 // RequireNoOtherDatabase prints the databases with tables that would disappear: the backup may be of another server.
 // What an interrupted restore has left in the data directory is not the host's own.

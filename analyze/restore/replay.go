@@ -98,6 +98,7 @@ func (r *restoreRun) replay() []recovery.Action {
 	a := r.stage(h, recovery.MarkerInstalled, recovery.MarkerReplayed, startOver, isReady, asServer(h.Host, r.runPrivateServer()), r.finish())
 	a.Why = "the server is closed to clients" + prose.If(r.startsNewCluster(), ". %s", prose.Sentence(newHistory)) +
 		prose.If(r.dump == "" && hasPrograms(h.Host), ". If the login fails, put the password from the time of the backup into ~/.my.cnf, and paste this again")
+	a.Why += prose.If(r.mayUpgrade(), ". On a newer release, the system tables are then upgraded")
 	a.Does = prose.Join(r.loading())
 	a.To = h.Work
 	return []recovery.Action{a}
@@ -124,13 +125,24 @@ func (r *restoreRun) preparedOption() string {
 	return "--bootstrap --tc-heuristic-recover=" + prose.Either(r.Set.CommitsPrepared, "COMMIT", "ROLLBACK")
 }
 
+func inBackground(server shell.Code) shell.Code {
+	return server.Between("{ ", " > server.log 2>&1 & }")
+}
+
+// These follow inBackground.
+var (
+	awaitServer = shell.And(shell.Cmd(`pid=$! && trap "kill $pid; wait; tail server.log" EXIT && trap "exit 1" HUP INT TERM`),
+		shell.Cmd(`until [ -S "$socket" ]; do kill -0 $pid && sleep 1 || exit; done`))
+	stopServer = shell.Cmd("trap - EXIT && kill $pid && wait $pid")
+)
+
 // runPrivateServer starts the server's program itself: no variable passes options through the units of all products and releases.
 // The server ends with the shell. SIGTERM is a clean shutdown.
 func (r *restoreRun) runPrivateServer() shell.Code {
 	h := r.First
 	program := shell.Cmd(r.program("mariadbd", "mysqld") + " " + serverArguments(h.Host) + ` --datadir="$DATA" --socket="$socket" --pid-file="$socket.pid"`).
 		With(r.replayOptions()...)
-	server := program.Between("{ ", " > server.log 2>&1 & }")
+	server := inBackground(program)
 	if r.Set.Prepared > 0 { // its status depends on the plugins; if it has not ended them, the next start fails
 		server = shell.And(program.With(r.preparedOption()).Between("{ ", " < /dev/null > server.log 2>&1 || true; }"), server)
 	}
@@ -148,12 +160,12 @@ func (r *restoreRun) runPrivateServer() shell.Code {
 	return shell.And(login,
 		shell.Cmd(`socket=$DATA/`+recovery.PrivateSocket+` && rm -f "$socket" && chown -R mysql "$DATA/"`),
 		server,
-		shell.Cmd(`pid=$! && trap "kill $pid; wait; tail server.log" EXIT && trap "exit 1" HUP INT TERM`),
-		shell.Cmd(`until [ -S "$socket" ]; do kill -0 $pid && sleep 1 || exit; done`),
+		awaitServer,
 		shell.Cmd("client() { "+client+` "$@"; }`),
 		r.rollBackXA("client"),
 		shell.Cmd(`client -e "DO 1" && mv `+recovery.DecodedSQL+" "+recovery.MarkerReplaying+" && sync ."),
 		shell.Cmd("client "+r.replayClientOptions(), "< "+recovery.MarkerReplaying),
-		shell.Cmd("trap - EXIT && kill $pid && wait $pid"),
+		stopServer,
+		r.upgradeSystemTables(program),
 		shell.Cmd(prose.If(r.needsReplayLog(), `rm "$DATA"/%s.[0-9i]*`, replayLog)))
 }
