@@ -59,7 +59,7 @@ func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o i
 
 	each := choice.Databases{IsForRestore: true}
 	o.Chooser, o.IsRestore, o.Quiet = each.Choose, false, true
-	o.ShowsChoice = false // --choose names a dump, which is no node
+	o.ShowsChoice = false             // --choose names a dump, which is no node
 	env.Stderr = new(strings.Builder) // the usual way reports its errors itself
 	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
 	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided { // about the point

@@ -74,7 +74,8 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		return fmt.Sprintf("this dump reaches %s, but needs a running server", point), prose.Sentence(point.LoadOfDirectory())
 	case isLoadable(b) && isContinuedByLogs(b):
 		r := b.Series.Point.Replay
-		return fmt.Sprintf("this is a complete SQL dump of %s, without accounts. The binary logs have %s", point, prose.Count(r.Transactions, "later transaction")),
+		return fmt.Sprintf("this is a complete SQL dump of %s, without accounts. The binary logs have %s",
+				point, prose.Count(r.Transactions, "later transaction")),
 			"To load " + b.Name + " and its logs into a running server, use the output of lastwrite dump with the same paths and " +
 				recovery.Line("--until %s", fmt.Sprintf("%s:%d", r.End.File, r.End.Offset))
 	case isLoadable(b):
