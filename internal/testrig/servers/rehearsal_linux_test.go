@@ -107,7 +107,7 @@ func TestRehearsalsFailAndRefuse(t *testing.T) {
 		"too little space":  {"\nneeded_kib=", "\nneeded_kib=9999999", 4, "of free space"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRehearsal(t, "almost-half-of-all-rows-gone")
+			r := newRehearsal(t, "dump-sets-the-start-position")
 			r.edit(tt.from, tt.to)
 			r.expect(tt.status, tt.says)
 		})
