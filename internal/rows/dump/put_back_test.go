@@ -127,6 +127,16 @@ func TestPutBackWithholdsWhatWouldHarmLaterWrites(t *testing.T) {
 	assert.Equal(t, "10\n11\n50\n50\n", s.sql("SELECT cents FROM shop.fines ORDER BY 1"))
 }
 
+func TestAWithheldTableWithoutAKeyStopsNoOther(t *testing.T) {
+	t.Parallel()
+	s := newLibrary(t)
+	s.sql("USE shop; DELETE FROM fines WHERE loan = 2 LIMIT 1; INSERT INTO fines VALUES (5, 1); DELETE FROM loans WHERE id = 8")
+
+	_, err := s.putBack("--table", "shop.*", "--put-back", "missing")
+	require.ErrorContains(t, err, "the load has committed; rows withheld")
+	assert.Equal(t, "8\n1\n10\n50\n", s.sql("SELECT COUNT(*) FROM shop.loans; SELECT cents FROM shop.fines ORDER BY 1"))
+}
+
 func TestPutBackFromADataDirectoryOnGalera(t *testing.T) {
 	t.Parallel()
 	s := site{server: newServer(t, realserver.Options{})}

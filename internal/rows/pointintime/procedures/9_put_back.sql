@@ -54,6 +54,7 @@ BEGIN
   IF has_new_rows AND NOT takes_all THEN
     CALL run(CONCAT('UPDATE old_', target, marks));
     CALL run(CONCAT('UPDATE new_', target, marks));
+    CALL add_step(target, 'pairs', FALSE, 'SET @lastwrite_has_pairs = FALSE'); -- no row of it changes, so no pair can be torn apart
   END IF;
 END;;
 
