@@ -191,7 +191,7 @@ func TestVerifyFolderWithOneChange(t *testing.T) {
 			t.Parallel()
 			f := original.link(t)
 			tt.change(f)
-			status, v := verifyJSON(t, "--deep", f.dir)
+			status, v := verifyJSON(t, "--deep", "--as-of", "2026-12-28T06:00", f.dir)
 			assert.Equal(t, tt.position, cmp.Or(v.Backups.Newest, &report.RestorePoint{}).Position)
 			var bad []string
 			for _, b := range v.Backups.Entries {

@@ -122,7 +122,7 @@ func TestPackedBackupsAreCompared(t *testing.T) {
 	status, output := f.run(nil, "verify", "--latest", f.dir)
 	assert.Equal(t, 1, status)
 	assert.Contains(t, output, "lacks the database wiki")
-	assert.Equal(t, 2, strings.Count(output, "\nBAD "), "the row of that dump, and the reason: %s", output)
+	assert.Regexp(t, `\ngood +full-2026-12-28.*\n +it lacks the database wiki(?s:.*)\nCHANGED `, output)
 }
 
 func TestFilesBesideTheDumps(t *testing.T) {
