@@ -32,6 +32,7 @@ type comparison struct {
 	between        []*Backup // the runs after the earlier one, the newest first
 	facts          accepted.Facts
 	logged         logs.Definitions
+	hasAllLogs     bool // between the two, so a table that they do not remove is still on the server
 }
 
 // A difference is what a backup lacks of an earlier one, without an explanation. Its tables have the names of the catalogs.
@@ -46,6 +47,7 @@ type difference struct {
 	addedRows int64 // in new tables, which may be split ones
 	netLoss   int64 // of rows in the tables that both have
 
+	presumed         []sqldump.TableName // they are absent, and only the contents of the backups explain that
 	hasExplainedRows bool
 }
 
@@ -93,6 +95,8 @@ func (d *difference) compareTable(table sqldump.TableName) {
 
 	switch {
 	case !isThere && d.explainsAbsentTable(table):
+	case !isThere && !d.hasAllLogs && d.looksIntended(table):
+		d.presumed = append(d.presumed, table)
 	case !isThere && hasAllFiles && (before.inDictionary[table] || isView):
 		d.dropped = append(d.dropped, table)
 	case !isThere:
@@ -254,6 +258,10 @@ func (d *difference) notes(names *analyze.Names) (texts []string) {
 	if len(d.dropped) > 0 {
 		text := d.describeAbsent(prose.Verb(len(d.dropped), "table", "tables"), quoteTables(d.dropped, names))
 		texts = append(texts, text+"; a copy of the files has every table, so it was dropped or renamed on the server")
+	}
+	if len(d.presumed) > 0 {
+		text := d.describeAbsent(prose.Verb(len(d.presumed), "table", "tables"), quoteTables(d.presumed, names))
+		texts = append(texts, text+"; that is taken for a rename or a cleanup")
 	}
 	if cleaned := lists.Where(d.halved(), func(table sqldump.TableName) bool { return d.lostIn(table) >= minLostRows }); len(cleaned) > 0 {
 		texts = append(texts, d.describeReduced(cleaned, names)+"; that is taken for a cleanup")

@@ -74,11 +74,11 @@ func (d *difference) explainsAbsentTable(table sqldump.TableName) bool {
 		_, has := b.catalog.rows[table]
 		return has
 	}
-	if d.isJudgedByLaterRun(hasTable) {
-		return true
-	}
+	return d.isJudgedByLaterRun(hasTable)
+}
 
-	// Only dumps show columns and rows.
+// looksIntended reports whether the columns, the rows or the history of an absent table explain its end. Only dumps show those.
+func (d *difference) looksIntended(table sqldump.TableName) bool {
 	if d.later.Summary == nil || d.earlier.Summary == nil {
 		return false
 	}

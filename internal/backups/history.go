@@ -37,6 +37,7 @@ func (f *Folder) ReadHistory(ctx context.Context) {
 	for _, s := range f.Series {
 		s.Periods = f.periodsOf(ctx, s)
 		f.findReplacedFailures(s)
+		f.findLostPosition(s)
 	}
 	for _, r := range logs.Runs(ctx, f.Logs) {
 		f.findGapsIn(ctx, r)

@@ -104,8 +104,9 @@ func (f *Folder) compareWithWitnesses(ctx context.Context, runs []*Backup, at in
 
 		c := comparison{later: b, earlier: earlier, between: runs[at+1 : i], past: runs[i:min(len(runs), i+maxPast)], facts: f.Accepted(b)}
 		d := c.difference()
-		if len(d.lacks(&analyze.Names{})) > 0 || isNewest && len(d.dropped) > 0 { // only then are the logs worth reading
+		if len(d.lacks(&analyze.Names{}))+len(d.presumed) > 0 || isNewest && len(d.dropped) > 0 { // only then are the logs worth reading
 			c.logged = f.definitionsBetween(ctx, earlier, b)
+			c.hasAllLogs = len(d.presumed) > 0 && f.logsLead(ctx, earlier, b)
 			d = c.difference()
 		}
 

@@ -30,6 +30,17 @@ func (f *Folder) definitionsBetween(ctx context.Context, earlier, later *Backup)
 	})
 }
 
+// logsLead reports whether the logs have every transaction between two backups that were placed.
+func (f *Folder) logsLead(ctx context.Context, earlier, later *Backup) bool {
+	if order, ok := earlier.offset().Compare(later.offset()); !ok || order > 0 {
+		return false
+	}
+
+	target := logs.TargetAt(later.offset())
+	p := earlier.follow(ctx, earlier.runIn(ctx, earlier.placement.own(f.allLogs(ctx))), &target, nil)
+	return p.Gap == nil && (p.Reached || p.passes(later))
+}
+
 // definitionsAfter returns the statements that the logs have after a backup.
 func (f *Folder) definitionsAfter(ctx context.Context, b *Backup) logs.Definitions {
 	if p := b.Series.Point; p != nil && p.Backup == b && b.Position.File != "" {

@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/logs"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
@@ -86,6 +87,20 @@ func (f *Folder) findOmissions() {
 
 		f.reportOmitted(b, written, isReported, "the logs write")
 		f.reportOmitted(b, parents, isReported, "foreign keys refer to")
+	}
+}
+
+// findLostPosition warns if a job no longer states the position that connects its dumps with the archived logs.
+func (f *Folder) findLostPosition(s *Series) {
+	hasPosition := func(b *Backup) bool { return b.Position.File != "" || b.StatedGTIDs() != "" }
+	newest := s.LastRun()
+	if newest == nil || newest.Summary == nil || hasPosition(newest) || len(s.logs) == 0 {
+		return
+	}
+
+	isWitness := func(b *Backup) bool { return b.IsGood() && hasPosition(b) && f.isAfterBaseline(b) }
+	if earlier := lists.First(s.Backups, isWitness); earlier != nil {
+		s.Changes.warn(report.Gap, newest.Name+" states no position in the logs, unlike "+earlier.Name+", so no log continues it; check the job's --master-data")
 	}
 }
 

@@ -96,12 +96,12 @@ func (f *Folder) areOfOneJob(ctx context.Context, a, b *Backup) bool {
 // lastingWords returns the words in the path of a backup without its slot in a rotation, which differs from run to run.
 func (b *Backup) lastingWords() []string {
 	words := jobWords(placeOf(b.Entry))
-	if b.Series == nil || len(b.Series.Backups) < workingWeek {
+	if b.Series == nil || len(b.Series.Backups) < workingWeek-1 {
 		return words
 	}
 
 	return lists.Where(words, func(word string) bool {
-		having := lists.Where(b.Series.Backups[:workingWeek], func(run *Backup) bool { return slices.Contains(jobWords(placeOf(run.Entry)), word) })
+		having := lists.Where(b.Series.Backups[:workingWeek-1], func(run *Backup) bool { return slices.Contains(jobWords(placeOf(run.Entry)), word) })
 		return len(having) > 1
 	})
 }

@@ -68,12 +68,20 @@ func isRotation(oldestFirst []slotRun) bool {
 	}
 
 	isCalendar := interval == day || interval >= schedule.Week
-	return slots >= workingWeek || isCalendar && len(turns) == slots && !slices.ContainsFunc(turns, slotRun.mayNameAServer)
+	isOneRound := isCalendar && len(turns) == slots
+
+	// The file of one working day may have failed, or been deleted.
+	lacksOneDay := slots == workingWeek-1 && interval == day && !slices.ContainsFunc(turns, slotRun.isNamedLikeAServer)
+	return slots >= workingWeek || isOneRound && (lacksOneDay || !slices.ContainsFunc(turns, slotRun.mayNameAServer))
 }
 
 // mayNameAServer is false only for a counter. Clones named east, west and north may take turns too, and a restore must not choose among them.
 func (r slotRun) mayNameAServer() bool {
-	return r.content == "" || numberedServer.MatchString(r.slot()) || !digits.MatchString(r.slot())
+	return r.isNamedLikeAServer() || !digits.MatchString(r.slot())
+}
+
+func (r slotRun) isNamedLikeAServer() bool {
+	return r.content == "" || numberedServer.MatchString(r.slot())
 }
 
 // turnsOf returns the first run of each turn of a slot. It returns nil if the slots do not take turns: the jobs of several servers

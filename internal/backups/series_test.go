@@ -115,6 +115,7 @@ func TestSeriesFollowTheContent(t *testing.T) {
 		"weekdays of two servers": {
 			slices.Concat(inSlots("east/SLOT.sql", german, 7), inSlots("west/SLOT.sql", german, 5)), map[string]int{"east.sql": 7, "west.sql": 5},
 		},
+		"four working days":       {inSlots("shop_SLOT.sql", "Mo Di Do Fr", 4), map[string]int{"shop.sql": 4}},
 		"three clones, each once": {inSlots("SLOT.sql", "east west north", 3), map[string]int{"east.sql": 1, "west.sql": 1, "north.sql": 1}},
 		"three servers in turn":   {inSlots("SLOT-2026-03-DAY.sql", "east west north", 6), map[string]int{"east.sql": 2, "west.sql": 2, "north.sql": 2}},
 		"slots with a counter":    {nightly("shopDAY.sql", local, "shop", 0, 1, 2, 3), map[string]int{"shop.sql": 3}},

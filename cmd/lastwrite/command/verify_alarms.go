@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/report"
@@ -37,7 +39,8 @@ func (o *verifyOptions) printAcceptance(env invocation.Env, w io.Writer, lines [
 		return
 	}
 
-	text := fmt.Sprintf("To accept that, add %s to %s:", prose.Verb(len(lines), "this line", "these lines"), file)
+	condition := prose.Either(strings.HasPrefix(lines[0], string(accepted.Retired)), "If it has ended", "To accept that")
+	text := fmt.Sprintf("%s, add %s to %s:", condition, prose.Verb(len(lines), "this line", "these lines"), file)
 	fmt.Fprint(w, invocation.FoldedFor(env, "      ", escape.Text(text)))
 	shown := o.limit(len(lines), maxRemarks)
 	for _, line := range lines[:shown] {

@@ -71,7 +71,7 @@ func (c *chooser) noteSkipped(used *backups.Backup) {
 }
 
 // describePassed names the newest run of a job if the rows are from an older one, and no log makes up for that.
-func (c *chooser) describePassed(r backups.Resolution) string {
+func (c *chooser) describePassed(r backups.Resolution, matches func(database, table string) bool) string {
 	p := r.Point
 	if p.Backup.Series == nil || c.Target.IsSet() && !c.Target.IsEnd() || c.isChosen(p.Backup) {
 		return ""
@@ -79,6 +79,9 @@ func (c *chooser) describePassed(r backups.Resolution) string {
 
 	newest := p.Backup.Series.Backups[0]
 	reason := whyIncomplete(newest)
+	if reason == "" && newest.IsGood() && matches != nil && !newest.HasTable(matches) {
+		reason = "it has no such table"
+	}
 	isNamed := newest.Damage() != "" || slices.ContainsFunc(r.Warnings, func(text string) bool { return strings.Contains(text, reason) })
 	if reason == "" || isNamed || !newest.Time.Estimate().After(p.Time().Estimate()) {
 		return ""

@@ -141,7 +141,7 @@ func (t *Tables) adopt(c *chooser, resolved backups.Resolution) {
 	t.Source, t.IsNamed = resolved.Point, c.folder.IsNamed(resolved.Point.Backup)
 	c.noteResolution(resolved)
 	t.noteDamage(c, resolved.Point.Backup)
-	if t.Passed = c.describePassed(resolved); t.Passed != "" {
+	if t.Passed = c.describePassed(resolved, t.Matches); t.Passed != "" {
 		c.note(analyze.Warning, resolved.Point.Backup.Path, "%s", t.Passed)
 	}
 }

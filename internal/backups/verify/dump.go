@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -46,7 +47,7 @@ func (e *examination) examineDump() {
 	if skipped := s.Application.Tables - s.Application.Dumped; e.IsSchemaOnly() {
 		e.addCaveat("the dump has only definitions, so it is no restorable point")
 	} else if skipped > 0 && !e.IsDir {
-		e.addCaveat("the dump has only the definition of " + prose.Count(skipped, "table"))
+		e.addCaveat("the dump has only the definition of " + prose.Count(skipped, "table") + e.nameOmitted())
 	}
 	if n := e.FilteredTables(); n > 0 {
 		e.addCaveat("the dump is not complete: --where has selected the rows of " + prose.Count(n, "table"))
@@ -134,6 +135,18 @@ func (e *examination) quoteTable(name sqldump.TableName) string {
 	e.names.Add(analyze.DatabaseName, name.Database)
 	e.names.Add(analyze.TableName, name.Table)
 	return strings.TrimPrefix(name.Database+"."+name.Table, ".")
+}
+
+// nameOmitted lists the tables whose rows the job leaves out, in parentheses.
+func (e *examination) nameOmitted() string {
+	var names []string
+	for table, omission := range e.Summary.Omissions {
+		if omission == sqldump.AllRows {
+			names = append(names, e.quoteTable(table))
+		}
+	}
+	slices.Sort(names)
+	return prose.If(len(names) > 0, " (%s)", shortList(names))
 }
 
 func (e *examination) addCaveat(text string) { e.node.Caveats = append(e.node.Caveats, text) }
