@@ -195,6 +195,7 @@ type KeptDump struct {
 	LacksRoutines bool `json:"lacks_routines,omitempty"` // it has no stored procedures and functions, even if its server had some
 	HasWideTable  bool `json:"has_wide_table,omitempty"` // InnoDB's strict mode would refuse it
 	NeedsComments bool `json:"needs_comments,omitempty"` // a client that strips comments would break a trigger or an event
+	LocksTooFew   bool `json:"locks_too_few,omitempty"`  // its LOCK TABLES omits the sequence of a default, so a server may refuse the rows
 
 	Into string `json:"-" report:"-"` // the database for a dump that selects none, "" for any other
 }

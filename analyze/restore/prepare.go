@@ -169,14 +169,23 @@ func (r *restoreRun) writeSQL() shell.Code {
 	return shell.And(shell.If(shell.Cmd("[ ! -e "+recovery.KeptSQL+" ]"), decode, shell.Code{}), shell.Cmd("rm -f "+recovery.DecodedSQL+" && ln "+recovery.KeptSQL+" "+recovery.DecodedSQL))
 }
 
-// appendDump leaves out the statement of --galera-info. A server without a provider refuses it, and the restore begins a new history.
+// appendDump leaves out statements that would stop the load. A server without a provider refuses that of --galera-info, and the restore
+// begins a new history.
 func (r *restoreRun) appendDump() shell.Code {
+	var filters []string
 	d := r.Set.Dump
 	isUnknown := d.IsGalera && d.CompletedOn == "" // a bundle has both facts or neither
-	if !d.SetsStartPosition && !isUnknown {
+	if d.SetsStartPosition || isUnknown {
+		filters = append(filters, "/^SET GLOBAL wsrep_start_position = .[-0-9a-f:,]*.;/d")
+	}
+	if d.LocksTooFew { // every quote stays, so a name with a line break cannot become a statement
+		filters = append(filters, `s/^LOCK TABLES \([^,]*\) WRITE;/SELECT 0 AS \1 LIMIT 0;/`)
+	}
+
+	if len(filters) == 0 {
 		return recovery.Commandf("cat %s >> replay.sql", r.dump)
 	}
-	return shell.Filled("LC_ALL=C sed", recovery.Quote("/^SET GLOBAL wsrep_start_position = .[-0-9a-f:,]*.;/d"), recovery.Line("%s >> replay.sql", r.dump))
+	return shell.Filled("LC_ALL=C sed", recovery.Quote(strings.Join(filters, "; ")), recovery.Line("%s >> replay.sql", r.dump))
 }
 
 // decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.

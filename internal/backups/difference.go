@@ -230,7 +230,7 @@ var objectAdvice = map[sqldump.ObjectKind]string{
 func (d *difference) lackOfObjects(names *analyze.Names) *Lack {
 	lack := &Lack{Earlier: d.earlier, objects: d.objects}
 	var texts, needs []string
-	for _, kind := range []sqldump.ObjectKind{sqldump.View, sqldump.Trigger, sqldump.Routine, sqldump.Event} {
+	for _, kind := range []sqldump.ObjectKind{sqldump.View, sqldump.Sequence, sqldump.Trigger, sqldump.Routine, sqldump.Event} {
 		var quoted []string
 		for _, o := range lists.Where(d.objects, func(o sqldump.Object) bool { return o.Kind == kind }) {
 			quoted = append(quoted, quoteTable(o.TableName, names))

@@ -95,7 +95,7 @@ func (d *difference) explainsAbsentObject(o sqldump.Object) bool {
 	}
 
 	switch s := d.later.Summary; o.Kind {
-	case sqldump.View:
+	case sqldump.View, sqldump.Sequence:
 		_, isTableNow := s.Rows[o.TableName]
 		return isTableNow || d.logged.Removes(o.Database, o.Table)
 	case sqldump.Trigger: // it goes with its table, whose absence is judged by itself

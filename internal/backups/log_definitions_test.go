@@ -1,11 +1,13 @@
 package backups
 
 import (
+	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
@@ -133,4 +135,16 @@ func TestAReplayEndsBeforeWhatItsDumpLacks(t *testing.T) {
 func TestOnlyADefinitionReplacesATable(t *testing.T) {
 	assert.True(t, loggedAs(t, "CREATE TABLE carts (a INT)").Concerns("shop", "carts"))
 	assert.False(t, loggedAs(t, "TRUNCATE carts", "DELETE FROM carts", "ALTER TABLE carts EXCHANGE PARTITION p WITH TABLE old").Concerns("shop", "carts"))
+}
+
+func TestADumpHoldsWhateverTheLogsCanWrite(t *testing.T) {
+	summary, err := sqldump.Read(strings.NewReader("USE `shop`;\nCREATE SEQUENCE `numbers` start with 1;\nCREATE TABLE `orders` (a int);\n" +
+		"INSERT INTO `orders` VALUES (1);\nCREATE VIEW `recent` AS SELECT a FROM orders;\n"))
+	require.NoError(t, err)
+
+	held := (&Backup{Summary: summary}).holdings()
+	for _, name := range []string{"numbers", "orders", "recent"} {
+		assert.False(t, held.lack(logs.Need{Database: "shop", Table: name, IsOfRows: true}), name)
+	}
+	assert.True(t, held.lack(logs.Need{Database: "shop", Table: "carts"}))
 }

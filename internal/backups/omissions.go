@@ -16,7 +16,7 @@ import (
 
 // A job can leave something out from its first run on, so that no comparison of its backups shows that. The logs and the foreign keys do.
 
-// holdings are the databases, tables and views of a dump. The value says that it has all rows.
+// holdings are the databases, tables, sequences and views of a dump. The value says that it has all rows.
 type holdings map[ddl.Name]bool
 
 // holdings returns nil unless the backup is a dump that was read, and that names its databases.
@@ -33,7 +33,7 @@ func (b *Backup) holdings() holdings {
 		b.held[ddl.NewName(table.Database, table.Table)] = b.Omission(table) == 0
 	}
 	for _, o := range b.Summary.Objects {
-		if o.Kind == sqldump.View {
+		if o.Kind == sqldump.View || o.Kind == sqldump.Sequence {
 			b.held[ddl.NewName(o.Database, o.Table)] = true
 		}
 	}

@@ -177,7 +177,7 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 			KeptFile: locateFile(b.Entry, b.compressions), Name: b.Name, Path: b.Path, Server: b.Server,
 			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed.Reading, LacksRoutines: b.Summary.LacksRoutines,
 			HasWideTable: b.Summary.WideTable.Table != "", CompletedOn: b.Summary.CompletedOn, SetsStartPosition: b.Summary.SetsStartPosition,
-			NeedsComments: b.Summary.NeedsComments.Kind != "",
+			NeedsComments: b.Summary.NeedsComments.Kind != "", LocksTooFew: b.Summary.LockedAlone.Table != "",
 		}
 		r.Dump.Into = b.defaultDatabase()
 		return r

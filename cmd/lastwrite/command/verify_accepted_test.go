@@ -155,3 +155,12 @@ func TestAParentTableThatNoDumpHasIsNamed(t *testing.T) {
 	assert.Contains(t, output, "shop.buyers")
 	assert.Equal(t, "left-out shop.buyers\n", f.acceptAlarms("."))
 }
+
+func TestALostSequenceIsNamed(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	name := f.writeDump(".", "shop", 26, 5)
+	f.write(name, []byte(strings.Replace(string(f.read(name)), "CREATE TABLE", "CREATE SEQUENCE `numbers` start with 1;\nCREATE TABLE", 1)))
+	f.writeDump(".", "shop", 27, 5)
+
+	assert.Equal(t, "dropped sequence shop.numbers 2026-12-26T02:00\n", f.acceptAlarms("."))
+}

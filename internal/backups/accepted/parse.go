@@ -44,7 +44,7 @@ var (
 		Unusable:   {nameArgument, timeArgument},
 		MissingLog: {nameArgument, timeArgument},
 	}
-	kinds = []string{"database", "table", "view", "trigger", "routine", "event"}
+	kinds = []string{"database", "table", "view", "sequence", "trigger", "routine", "event"}
 
 	// fileName allows for editors that add or hide the suffix.
 	fileName = regexp.MustCompile(`^(?i)lastwrite-accepted(\.txt){0,2}$`)

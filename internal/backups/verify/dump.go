@@ -78,6 +78,10 @@ func (e *examination) examineRefusal() {
 		e.addCaveat("the rows of " + e.quoteTable(s.WideTable) + " are too wide for InnoDB's strict mode (error 1118); restore and dump turn that off, " +
 			"and a load by hand needs SET innodb_strict_mode = 0")
 	}
+	if table := s.LockedAlone; table.Table != "" {
+		e.addCaveat("a plain load can stop at " + e.quoteTable(table) + ", because LOCK TABLES omits the sequence of its default; " +
+			"lastwrite restore and dump avoid that, and so does --skip-add-locks in the job")
+	}
 	if o := s.NeedsComments; o.Kind != "" {
 		e.addCaveat("a load by hand needs the client's option --comments: without it, a comment in the first line of the " + string(o.Kind) + " " +
 			e.quoteTable(o.TableName) + " stops the load, or removes statements")

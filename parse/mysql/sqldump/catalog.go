@@ -36,12 +36,17 @@ const (
 	Trigger ObjectKind = "trigger"
 	Routine ObjectKind = "routine" // a procedure, a function or a package
 	Event   ObjectKind = "event"
+
+	Sequence ObjectKind = "sequence"
 )
 
 var (
-	objectKinds = map[string]ObjectKind{"VIEW": View, "TRIGGER": Trigger, "PROCEDURE": Routine, "FUNCTION": Routine, "PACKAGE": Routine, "EVENT": Event}
+	objectKinds = map[string]ObjectKind{
+		"VIEW": View, "SEQUENCE": Sequence, "TRIGGER": Trigger, "PROCEDURE": Routine, "FUNCTION": Routine, "PACKAGE": Routine, "EVENT": Event,
+	}
 
 	definitionStart = regexp.MustCompile(`^(?i)(?:/\*M?!\d*\s*)?(CREATE|ALTER)\b`)
+	sequenceDefault = regexp.MustCompile("\\b(nextval|lastval|setval)\\([`\"]")
 	// keyWords start the clauses of CREATE TABLE that define no column.
 	keyWords = []string{"PRIMARY", "UNIQUE", "KEY", "INDEX", "FULLTEXT", "SPATIAL", "VECTOR", "CONSTRAINT", "FOREIGN", "CHECK", "PERIOD"}
 )
@@ -60,12 +65,22 @@ func (p *parser) noteDefinition(text []byte, created *table) {
 	if created != nil && created.name.Table != "" && !IsSystemDatabase(created.name.Database) {
 		p.Shapes[created.name] = shapeOf(string(text))
 		delete(p.Parents, created.name)
+		created.drawsNumbers = sequenceDefault.Match(text)
 	}
 
 	if created == nil && verb == "CREATE" {
 		p.noteObject(p.objectOf(text))
 	} else if bytes.Contains(bytes.ToUpper(text), []byte("REFERENCES")) { // phpMyAdmin adds foreign keys with ALTER TABLE
 		p.noteParents(ddl.Parse(string(text), p.database))
+	}
+}
+
+// noteLock looks for a table whose default needs a sequence. mariadb-dump locks only the table, and MariaDB 10.11.19 then refuses
+// its rows with error 1100, although they have all values (measured).
+func (p *parser) noteLock(name []byte) {
+	table, _ := cutName(p.withWholeName(name))
+	if t := p.tables[TableName{p.database, table}]; t != nil && t.drawsNumbers && p.LockedAlone.Table == "" {
+		p.LockedAlone = t.name
 	}
 }
 

@@ -67,3 +67,17 @@ func TestCatalogOfFiles(t *testing.T) {
 	assert.Equal(t, map[TableName][]TableName{{"shop", "a"}: {{"shop", "b"}}}, all.Parents)
 	assert.Contains(t, all.Shapes, TableName{"shop", "a"})
 }
+
+func TestSequences(t *testing.T) {
+	const head = "USE `shop`;\nCREATE SEQUENCE `s` start with 1 ENGINE=InnoDB;\nDO SETVAL(`s`, 1001, 0);\n"
+	for _, tt := range []struct{ column, lock, lockedAlone string }{
+		{"`id` int DEFAULT nextval(`shop`.`s`)", "LOCK TABLES `t` WRITE;", "t"},
+		{"`id` int DEFAULT (nextval(`shop`.`s`) * 2)", "LOCK TABLES `t` WRITE;", "t"},
+		{"`id` int DEFAULT nextval(`shop`.`s`)", "", ""},
+		{"`id` int COMMENT 'from nextval(s)'", "LOCK TABLES `t` WRITE;", ""},
+	} {
+		s := read(t, []byte(head+"CREATE TABLE `t` (\n  "+tt.column+"\n);\n"+tt.lock+"\nINSERT INTO `t` VALUES (1);\n"))
+		assert.Equal(t, []Object{{Kind: Sequence, TableName: TableName{"shop", "s"}}}, s.Objects)
+		assert.Equal(t, tt.lockedAlone, s.LockedAlone.Table, "%+v", tt)
+	}
+}

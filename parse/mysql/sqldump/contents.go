@@ -30,6 +30,7 @@ type table struct {
 	isCreated    bool
 	isDumped     bool
 	isFiltered   bool
+	drawsNumbers bool   // a default uses a sequence
 	charset      string // the largest Unicode character set of its columns, "" if they have none
 	values       int    // in each row
 	rows         int64
@@ -177,6 +178,10 @@ func (p *parser) noteStatement(line []byte) *table {
 	if m := setNames.FindSubmatch(line); m != nil {
 		p.charset = string(m[1])
 	}
+	if name, isLock := bytes.CutPrefix(line, []byte("LOCK TABLES ")); isLock {
+		p.noteLock(name)
+	}
+
 	const alterKeys = "/*!40000 ALTER TABLE "
 	switch {
 	case hasPrefix(line, "USE "):

@@ -47,8 +47,9 @@ type Summary struct {
 	// Samples has the checksums of the first rows of those tables, to tell whether two dumps are of the same data.
 	Samples map[TableName][]uint32
 	// Omissions has the tables of the application whose rows the program was told to leave out.
-	Omissions map[TableName]Omission
-	Sequences []TableName
+	Omissions   map[TableName]Omission
+	Sequences   []TableName
+	LockedAlone TableName // the first table that it locks without the sequence of a default; zero if there is none
 	Catalog
 
 	IsComplete   bool
