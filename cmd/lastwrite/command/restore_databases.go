@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
@@ -31,6 +32,15 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 	}
 	defer a.Close()
 	defer a.LogProblems(env)
+
+	// The operator drops the live tables before the command runs, so that must not refuse.
+	refused := rows.RefusedReplays(ctx, env, parts, args, o)
+	for i, part := range parts {
+		if reason := refused[part.Name]; reason != "" {
+			flags := recovery.Line("--table %s --until %s", tables.Pattern(part.Name+".*"), cmp.Or(o.Until, "end"))
+			parts[i].Shortfall = reason + ". For the other ways, run lastwrite dump with " + flags
+		}
+	}
 
 	missed := lists.Where(parts, func(p choice.Database) bool { return p.Undecided != nil || p.Shortfall != "" })
 	present := lists.Where(parts, func(p choice.Database) bool { return !p.IsDropped || p.Shortfall != "" })
@@ -134,7 +144,8 @@ func printDatabaseAnswer(env invocation.Env, all, missed []choice.Database, unre
 			"Otherwise the events run as soon as they are loaded.")
 	}
 	if command != "" {
-		invocation.PrintFolded(env, "  Next   ", "Load "+prose.Either(len(all) == 1, "it", "them")+" into a running server. "+
+		loaded := prose.Either(len(missed) > 0, "only the rest", prose.Either(len(all) == 1, "it", "them"))
+		invocation.PrintFolded(env, "  Next   ", "Load "+loaded+" into a running server. "+
 			"The load stops at a table that exists, so drop or rename those first:")
 		fmt.Fprintln(env.Stdout, escape.Text(command))
 	}

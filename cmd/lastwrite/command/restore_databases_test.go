@@ -133,3 +133,24 @@ func TestALossInTheOnlyDatabaseIsAsked(t *testing.T) {
 	require.Zero(t, status, messages)
 	assert.Contains(t, string(page), " --choose forum-2027-01-03 | mariadb\n")
 }
+
+func TestRestoreAdvisesNoLoadThatDumpRefuses(t *testing.T) {
+	f := dumpsBesideLogs(t, positionOfInc2, "pages")
+	status, output := f.run(nil, "restore", f.dir)
+	require.Zero(t, status, output)
+	assert.Contains(t, output, " --until end | mariadb")
+
+	const newest = "wiki_2026-12-28.sql"
+	f.write(newest, []byte(strings.Replace(string(f.read(newest)), "\n);", "\n) WITH SYSTEM VERSIONING;", 1)))
+	status, output = f.run(nil, "restore", f.dir)
+	assert.Equal(t, 1, status, output)
+	assert.Contains(t, output, "system-versioned")
+	assert.NotContains(t, output, " --until end | mariadb")
+
+	script := filepath.Join(t.TempDir(), "rehearse.sh")
+	status, output = f.run(nil, "restore", f.dir, "--until", "end", "--choose", "wiki_2026-12-28", "--rehearse", "-o", script)
+	require.Zero(t, status, output)
+	text, err := os.ReadFile(script)
+	require.NoError(t, err)
+	assert.Contains(t, string(text), "mariadb-binlog", "the rehearsal that dump advises does not run dump again")
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/kit/escape"
@@ -69,6 +70,13 @@ var flagsOfHosts = []string{"ssh", "onto", "host", "steps"}
 // chooseRehearsal tries the kinds of restores in the order of the command itself.
 func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
 	a, each, err := chooseDatabases(ctx, env, args, o)
+
+	// Where dump cannot replay the logs, it advises this rehearsal of a named backup: a server replays them then.
+	if o.Choose != "" && len(rows.RefusedReplays(ctx, env, each.Parts, args, o)) > 0 {
+		a.Close()
+		each = choice.Databases{}
+	}
+
 	if err == nil && len(each.Parts) == 0 {
 		o.SkipsUsage, o.ShowsChoice = true, false // --choose may name a dump that is no node
 		a, err = invocation.Analyse(ctx, env, invocation.Arguments(args), &o)

@@ -11,7 +11,7 @@ import (
 // The first is at the position of the full backup, and has the table pages. The second has its rows in another table.
 func dumpsBesideLogs(t *testing.T, position, table string) folder {
 	const (
-		head = "-- MariaDB dump 10.19\n-- Host: localhost    Database: wiki\n-- Server version\t10.11.19\n"
+		head = "-- MariaDB dump 10.19\n-- Host: localhost    Database: wiki\n-- Server version\t10.11.19-MariaDB\n"
 		body = "%s\nCREATE TABLE `%s` (\n  `a` int\n);\nINSERT INTO `%[2]s` VALUES (1),(2),(3);\n-- Dump completed on 2026-12-28  4:51:%d\n"
 	)
 	f := unpackFolder(t)

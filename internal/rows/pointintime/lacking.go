@@ -16,9 +16,9 @@ func (s *schema) lacksWrittenTable() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(s.absent)), isLacking)
 }
 
-// divide separates the selection of a refusal whose cause includes a table that the backup lacks. For other refusals, both results are nil.
+// divide separates the selection of a refusal whose cause includes a table that the backup cannot supply. Otherwise both results are nil.
 func (s *schema) divide() (exact, inexact []Name) {
-	if !s.lacksWrittenTable() && !slices.ContainsFunc(s.selected, func(t *table) bool { return t.isMissing }) {
+	if !s.lacksWrittenTable() && !slices.ContainsFunc(s.selected, (*table).isUnusable) {
 		return nil, nil
 	}
 
@@ -34,4 +34,9 @@ func (s *schema) divide() (exact, inexact []Name) {
 		}
 	}
 	return exact, inexact
+}
+
+// isUnusable reports whether the backup lacks a table, or has it in a form on which no log is replayed.
+func (t *table) isUnusable() bool {
+	return t.isMissing || t.origin != nil && t.origin.Fault != "" && !t.origin.HasOtherEngine
 }

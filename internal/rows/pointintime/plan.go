@@ -111,7 +111,7 @@ type Refusal struct {
 	IsUnknownTable bool
 	// IsReachable means that a restore of the whole server would have the tables.
 	IsReachable bool
-	// Exact and Inexact divide the selected tables, if the logs reach the point and write a table that the backup lacks.
+	// Exact and Inexact divide the selected tables, if the logs reach the point and the backup cannot supply one of them.
 	Exact, Inexact []Name
 }
 

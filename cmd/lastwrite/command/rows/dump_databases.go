@@ -1,12 +1,14 @@
 package rows
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
@@ -53,7 +55,9 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 	// Nothing is written until every database is known to reach the point.
 	var all []databaseDump
 	for _, part := range lists.Where(each.Parts, func(p choice.Database) bool { return len(patterns[p.Name]) > 0 }) {
-		if part.Undecided != nil {
+		if part.Undecided != nil && len(patterns) == 1 && len(o.Tables) > 0 { // that refusal has its choices
+			return refusal
+		} else if part.Undecided != nil {
 			return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w\nto go on, select databases with --table 'NAME.*'", part.Name, part.Undecided)}
 		}
 
@@ -75,6 +79,40 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 		all = append(all, d)
 	}
 	return writeDatabases(ctx, env, all, o)
+}
+
+// RefusedReplays returns the databases that dump would refuse to take to their point, each with the first reason.
+func RefusedReplays(ctx context.Context, env invocation.Env, parts []choice.Database, args []string, o invocation.InputOptions) map[string]string {
+	o.Until = cmp.Or(o.Until, "end")
+	replayed := lists.Where(parts, func(p choice.Database) bool { return p.Point != nil && p.Undecided == nil && p.Shortfall == "" && !p.IsDropped })
+
+	// The databases of one dump are replayed together, and can then pass where one alone would not.
+	isOfOneDump := len(replayed) > 1 && !slices.ContainsFunc(replayed, func(p choice.Database) bool { return p.Dump != replayed[0].Dump })
+	if isOfOneDump && whyNotReplayed(ctx, env, replayed, args, o) == "" {
+		return nil
+	}
+
+	reasons := map[string]string{}
+	for _, part := range replayed {
+		if reason := whyNotReplayed(ctx, env, []choice.Database{part}, args, o); reason != "" {
+			reasons[part.Name] = reason
+		}
+	}
+	return reasons
+}
+
+// whyNotReplayed plans the dump of some databases from one source, and writes nothing.
+func whyNotReplayed(ctx context.Context, env invocation.Env, parts []choice.Database, args []string, o invocation.InputOptions) string {
+	options := dumpOptions{InputOptions: o, Format: string(dump.SQL), mayBeEmpty: true}
+	options.Tables = lists.Map(parts, func(p choice.Database) string { return tables.Pattern(p.Name + ".*") })
+	in := dumpInput{env: env, options: &options, choice: parts[0].Tables}
+	defer in.close()
+
+	if _, _, err := in.prepare(ctx, args, nil); err != nil {
+		reason, _, _ := strings.Cut(err.Error(), "\n")
+		return reason
+	}
+	return ""
 }
 
 // patternsOfParts returns the selection in each database. It is nil if there are no parts, or if a pattern of the user fits none.
