@@ -84,7 +84,9 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 // RefusedReplays returns the databases that dump would refuse to take to their point, each with the first reason.
 func RefusedReplays(ctx context.Context, env invocation.Env, parts []choice.Database, args []string, o invocation.InputOptions) map[string]string {
 	o.Until = cmp.Or(o.Until, "end")
-	replayed := lists.Where(parts, func(p choice.Database) bool { return p.Point != nil && p.Undecided == nil && p.Shortfall == "" && !p.IsDropped })
+	replayed := lists.Where(parts, func(p choice.Database) bool {
+		return p.Point != nil && p.Undecided == nil && p.Shortfall == "" && !p.IsDropped
+	})
 
 	// The databases of one dump are replayed together, and can then pass where one alone would not.
 	isOfOneDump := len(replayed) > 1 && !slices.ContainsFunc(replayed, func(p choice.Database) bool { return p.Dump != replayed[0].Dump })
