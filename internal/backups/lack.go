@@ -71,6 +71,9 @@ func (f *Folder) findLacks(ctx context.Context) {
 			witnesses = slices.Insert(witnesses, 0, i)
 		}
 		f.findLostCharacters(s, runs)
+		if f.ForRestore { // verify finds these in the periods that it reads anyway
+			f.findUndumpedTables(ctx, s, runs)
+		}
 	}
 }
 
@@ -106,7 +109,9 @@ func (f *Folder) compareWithWitnesses(ctx context.Context, runs []*Backup, at in
 		d := c.difference()
 		if len(d.lacks(&analyze.Names{}))+len(d.presumed) > 0 || isNewest && len(d.dropped) > 0 { // only then are the logs worth reading
 			c.logged = f.definitionsBetween(ctx, earlier, b)
-			c.hasAllLogs = len(d.presumed) > 0 && f.logsLead(ctx, earlier, b)
+			if len(d.presumed) > 0 {
+				_, c.hasAllLogs = f.replayBetween(ctx, earlier, b, nil)
+			}
 			d = c.difference()
 		}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
 // definitionsBetween returns the statements that the logs have between two backups. Without positions, their times decide,
@@ -30,15 +31,15 @@ func (f *Folder) definitionsBetween(ctx context.Context, earlier, later *Backup)
 	})
 }
 
-// logsLead reports whether the logs have every transaction between two backups that were placed.
-func (f *Folder) logsLead(ctx context.Context, earlier, later *Backup) bool {
+// replayBetween follows the logs from a placed backup to a later one. isWhole says that they have every transaction. decoder may be nil.
+func (f *Folder) replayBetween(ctx context.Context, earlier, later *Backup, decoder *rowlog.DecoderCheck) (_ *Point, isWhole bool) {
 	if order, ok := earlier.offset().Compare(later.offset()); !ok || order > 0 {
-		return false
+		return &Point{Backup: earlier}, false
 	}
 
 	target := logs.TargetAt(later.offset())
-	p := earlier.follow(ctx, earlier.runIn(ctx, earlier.placement.own(f.allLogs(ctx))), &target, nil)
-	return p.Gap == nil && (p.Reached || p.passes(later))
+	p := earlier.follow(ctx, earlier.runIn(ctx, earlier.placement.own(f.allLogs(ctx))), &target, decoder)
+	return p, p.Gap == nil && (p.Reached || p.passes(later))
 }
 
 // definitionsAfter returns the statements that the logs have after a backup.

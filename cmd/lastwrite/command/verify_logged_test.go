@@ -2,6 +2,7 @@ package command_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -16,12 +17,15 @@ func dumpsBesideLogs(t *testing.T, position, table string) folder {
 	)
 	f := unpackFolder(t)
 	f.remove("full", "inc1", "inc2")
-	f.write("wiki_2026-12-27.sql", fmt.Appendf(nil, head+body, "-- CHANGE MASTER TO MASTER_LOG_FILE='binlog.000001', MASTER_LOG_POS=82663;", "pages", 14))
+	f.write("wiki_2026-12-27.sql", fmt.Appendf(nil, head+body, positionOfFull, "pages", 14))
 	f.write("wiki_2026-12-28.sql", fmt.Appendf(nil, head+body, position, table, 24))
 	return f
 }
 
-const positionOfInc2 = "-- CHANGE MASTER TO MASTER_LOG_FILE='binlog.000002', MASTER_LOG_POS=2787;"
+const (
+	positionOfFull = "-- CHANGE MASTER TO MASTER_LOG_FILE='binlog.000001', MASTER_LOG_POS=82663;"
+	positionOfInc2 = "-- CHANGE MASTER TO MASTER_LOG_FILE='binlog.000002', MASTER_LOG_POS=2787;"
+)
 
 func TestCompleteLogsRefuteARename(t *testing.T) {
 	f := dumpsBesideLogs(t, positionOfInc2, "pages_copy")
@@ -47,4 +51,32 @@ func TestAJobThatLosesItsPositionFails(t *testing.T) {
 	f.remove("binlogs")
 	status, output = f.nightlyCheck()
 	assert.Zero(t, status, "a position is of no use without logs\n%s", output)
+}
+
+func TestRestoreTakesTheLogsForATableThatNoDumpHas(t *testing.T) {
+	f := unpackFolder(t)
+	f.remove("full", "inc1", "inc2")
+	writeDump := func(name, position string, second int, tables ...string) {
+		text := "-- MariaDB dump 10.19\n-- Host: localhost    Database: \n-- Server version\t10.11.19-MariaDB\n" + position + "\n" +
+			"CREATE DATABASE `mysql`;\nUSE `mysql`;\nCREATE TABLE `global_priv` (a int);\nINSERT INTO `global_priv` VALUES (1);\n" +
+			"CREATE DATABASE `shop`;\nUSE `shop`;\n"
+		for _, table := range tables {
+			text += fmt.Sprintf("CREATE TABLE `%s` (a int);\nINSERT INTO `%[1]s` VALUES (1);\n", table)
+		}
+		f.write(name, fmt.Appendf(nil, "%s-- Dump completed on 2026-12-28  4:51:%d\n", text, second))
+	}
+	restoredDump := func() string {
+		_, output := f.run(nil, "restore", f.dir)
+		return strings.Join(strings.Fields(output), " ")
+	}
+
+	writeDump("all_2026-12-27.sql", positionOfFull, 14, "orders", "old")
+	writeDump("all_2026-12-28.sql", positionOfInc2, 24, "orders", "renamed", "items")
+	assert.Contains(t, restoredDump(), "dump named all_2026-12-28")
+
+	writeDump("all_2026-12-28.sql", positionOfInc2, 24, "orders", "renamed")
+	assert.Regexp(t, `lacks shop.items, .*dump named all_2026-12-27`, restoredDump())
+
+	f.write("lastwrite-accepted.txt", []byte("left-out shop.items\n"))
+	assert.Contains(t, restoredDump(), "dump named all_2026-12-28")
 }
