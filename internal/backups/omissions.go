@@ -90,15 +90,17 @@ func (f *Folder) findOmissions() {
 	}
 }
 
+// StatesPosition reports whether a backup names its place in the logs, by a file or by GTIDs.
+func (b *Backup) StatesPosition() bool { return b.Position.File != "" || b.StatedGTIDs() != "" }
+
 // findLostPosition warns if a job no longer states the position that connects its dumps with the archived logs.
 func (f *Folder) findLostPosition(s *Series) {
-	hasPosition := func(b *Backup) bool { return b.Position.File != "" || b.StatedGTIDs() != "" }
 	newest := s.LastRun()
-	if newest == nil || newest.Summary == nil || hasPosition(newest) || len(s.logs) == 0 {
+	if newest == nil || newest.Summary == nil || newest.StatesPosition() || len(s.logs) == 0 {
 		return
 	}
 
-	isWitness := func(b *Backup) bool { return b.IsGood() && hasPosition(b) && f.isAfterBaseline(b) }
+	isWitness := func(b *Backup) bool { return b.IsGood() && b.StatesPosition() && f.isAfterBaseline(b) }
 	if earlier := lists.First(s.Backups, isWitness); earlier != nil {
 		s.Changes.warn(report.Gap, newest.Name+" states no position in the logs, unlike "+earlier.Name+", so no log continues it; check the job's --master-data")
 	}
@@ -154,8 +156,7 @@ func (f *Folder) reportOmitted(b *Backup, needs []logs.Need, isReported map[stri
 	var failing, noted []string
 	for _, n := range needs {
 		fact, text := describeNeed(b, n, &changes.Names)
-		isAccepted := known.Has(fact) || known.Has(accepted.Fact{Verb: accepted.LeftOut, Name: n.Database})
-		if isAccepted || isReported[fact.Name] || b.hasLost(n) {
+		if acceptsOmission(known, fact, n) || isReported[fact.Name] || b.hasLost(n) {
 			continue
 		}
 		isReported[fact.Name] = true
@@ -175,6 +176,11 @@ func (f *Folder) reportOmitted(b *Backup, needs []logs.Need, isReported map[stri
 		text := sign + " " + prose.JoinFirst(failing, maxListed) + ", which " + b.Name + " lacks; check the options and the privileges of the job"
 		changes.warn(report.Gap, text, facts...)
 	}
+}
+
+// acceptsOmission reports whether the owner has accepted the fact about a need, or has left out its whole database.
+func acceptsOmission(known accepted.Facts, fact accepted.Fact, n logs.Need) bool {
+	return known.Has(fact) || known.Has(accepted.Fact{Verb: accepted.LeftOut, Name: n.Database})
 }
 
 // hasLost reports whether the comparison with earlier backups names the object of a need already.

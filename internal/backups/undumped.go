@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -55,7 +54,7 @@ func (f *Folder) noteUndumped(s *Series, p *Point, newestFirst []*Backup) {
 		known := f.Accepted(b)
 		missing := lists.Where(p.tablesMissingFrom(b), func(n logs.Need) bool {
 			fact, _ := describeNeed(b, n, &s.Changes.Names)
-			return !known.Has(fact) && !known.Has(accepted.Fact{Verb: accepted.LeftOut, Name: n.Database}) && !b.hasLost(n)
+			return !acceptsOmission(known, fact, n) && !b.hasLost(n)
 		})
 		if len(missing) == 0 {
 			complete = b

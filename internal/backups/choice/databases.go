@@ -46,7 +46,7 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 	}
 
 	isSource := func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && c.isReadable(ctx, b) }
-	followsLogs := c.Target.IsSet() || d.IsForRestore && len(f.Logs) > 0 && slices.ContainsFunc(f.Backups, statesPosition)
+	followsLogs := c.Target.IsSet() || d.IsForRestore && len(f.Logs) > 0 && slices.ContainsFunc(f.Backups, (*backups.Backup).StatesPosition)
 	if followsLogs {
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return isSource(b) && c.isUsable(ctx, b) })
 	} else {
@@ -87,8 +87,6 @@ func (c *chooser) leavesOnlyDatabases() bool {
 	hasName := slices.ContainsFunc(c.Names, func(name string) bool { return name != "" })
 	return !c.hasNodes() && !slices.ContainsFunc(c.folder.Backups, isWhole) && (!hasName || slices.ContainsFunc(c.folder.Backups, c.isChosen))
 }
-
-func statesPosition(b *backups.Backup) bool { return b.Position.File != "" || b.StatedGTIDs() != "" }
 
 // shortfallOfPart is shortfall, with the end of the logs as the default target.
 func (c *chooser) shortfallOfPart(ctx context.Context, p *backups.Point) string {

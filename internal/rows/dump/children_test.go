@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/realserver"
 )
 
@@ -88,9 +89,7 @@ func TestAnUndoNamesChildrenWhoseDumpDoesNotFit(t *testing.T) {
 
 func TestAnUndoTakesChildrenFromAnOlderPhysicalBackup(t *testing.T) {
 	t.Parallel()
-	if !realserver.Available(t).CanBackUp() {
-		t.Skip("mariadb-backup is not installed")
-	}
+	fixtures.Program(t, "mariadb-backup")
 	s := newSite(t, realserver.Options{Binlog: true})
 	s.sql(clubs)
 	s.shell(s.folder, "mariadb-backup --no-defaults "+s.node.Client()[2]+" --user=root --backup --target-dir="+filepath.Join(s.folder, "full"))
