@@ -91,8 +91,12 @@ func (e *examination) examineRefusal() {
 	}
 
 	remedy := prose.Either(s.Refusal.Kind == sqldump.VirtualDatabase, "leave that database out of the job", "make it with MySQL's own mysqldump")
-	if s.Refusal.Kind == sqldump.HidingProgram {
+	switch s.Refusal.Kind {
+	case sqldump.HidingProgram:
 		remedy = "find out who created it, and drop it"
+	case sqldump.RepeatedTrigger, sqldump.TriggeredRows:
+		remedy = "add --skip-triggers to the part of the job that dumps the definitions, and only to that"
+	default:
 	}
 	subject := e.quoteTable(s.Refusal.Table)
 	if s.Refusal.Object != "" {
@@ -188,6 +192,9 @@ func (e *examination) examineStatements() {
 	switch {
 	case s.IsUTF16:
 		e.contradict(fileIsReadable, "the SQL dump is in UTF-16, which the client refuses; write it with --result-file", file)
+	case s.UnreadCharset != "":
+		e.leaveOpen(fileIsReadable, fmt.Sprintf("line %d of the SQL dump cannot be checked in the character set %s. To load it, give the client "+
+			"--default-character-set=%[2]s; let the job use utf8mb4", cmp.Or(s.Flaw.Line, s.UndefinedLine), s.UnreadCharset))
 	case s.Flaw.Kind != "":
 		e.contradict(fileIsReadable, fmt.Sprintf("the SQL dump is damaged or incomplete: line %d %s", s.Flaw.Line, s.Flaw.Kind), file)
 	case s.IsComplete, s.LacksEndMark:
@@ -204,8 +211,9 @@ func (e *examination) examineStatements() {
 	default:
 		e.leaveOpen(runFinished, "the SQL dump may be incomplete: in this release of "+string(s.Program)+", or with these options, nothing marks its end")
 	}
-	if s.UndefinedLine > 0 {
-		text := fmt.Sprintf("line %d of the SQL dump has rows of a table that it does not create, as with --no-create-info", s.UndefinedLine)
+	if s.UndefinedLine > 0 && s.UnreadCharset == "" {
+		text := fmt.Sprintf("line %d of the SQL dump has rows of a table that it does not create, as with --no-create-info; "+
+			"let the job write both into one file", s.UndefinedLine)
 		e.contradict(analyze.DataPresent, text, file)
 	}
 }

@@ -69,7 +69,11 @@ func (p *parser) noteDefinition(text []byte, created *table) {
 	}
 
 	if created == nil && verb == "CREATE" {
-		p.noteObject(p.objectOf(text))
+		object := p.objectOf(text)
+		p.noteObject(object)
+		if object.Kind == Trigger {
+			p.checkTrigger(object, text)
+		}
 	} else if bytes.Contains(bytes.ToUpper(text), []byte("REFERENCES")) { // phpMyAdmin adds foreign keys with ALTER TABLE
 		p.noteParents(ddl.Parse(string(text), p.database))
 	}

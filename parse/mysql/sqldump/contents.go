@@ -37,6 +37,9 @@ type table struct {
 	firstRowLine int64
 	samples      []uint32
 
+	triggers         []string // that exist at this point of a load
+	hasInsertTrigger bool
+
 	storesRows      bool // its engine has rows of its own, unlike MERGE or FEDERATED
 	isInnoDB        bool
 	hasAppliedGTIDs bool
@@ -187,6 +190,8 @@ func (p *parser) noteStatement(line []byte) *table {
 	case hasPrefix(line, "USE "):
 		name, _ := cutName(p.withWholeName(line[len("USE "):]))
 		p.enterDatabase(name, true)
+	case hasPrefix(line, "/*!50032 DROP TRIGGER "):
+		p.dropsTriggers = true
 	case hasPrefix(line, "LOAD DATA "):
 		p.LoadsFiles = true
 	case hasPrefix(line, "CREATE SEQUENCE ") && len(p.Sequences) < maxNames:
@@ -292,6 +297,7 @@ func (p *parser) summarize() {
 			contents = &p.System
 		} else if !t.isCreated && t.rows > 0 {
 			p.UndefinedLine = min(cmp.Or(p.UndefinedLine, t.firstRowLine), t.firstRowLine)
+			p.noteForeignName(name)
 		}
 		contents.Rows += t.rows
 		if t.isCreated {

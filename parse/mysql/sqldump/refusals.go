@@ -28,6 +28,12 @@ const (
 	VirtualDatabase RefusalKind = "changes information_schema or performance_schema, which the server refuses (error 1044)"
 )
 
+// A job that appends the rows to a dump of the definitions gets these (measured with MariaDB 10.11). The server does not refuse the second.
+const (
+	RepeatedTrigger RefusalKind = "creates a trigger for the second time, which the server refuses (error 1359)"
+	TriggeredRows   RefusalKind = "has rows after a trigger of their table, so the load would change or add rows"
+)
+
 // HidingProgram is no refusal of the server: the client would run a part of the program's text with the privileges of the load.
 const HidingProgram RefusalKind = "ends a stored program that could hide another statement"
 
@@ -47,6 +53,21 @@ func (p *parser) checkProgram(text []byte) bool {
 	}
 	p.refuse(HidingProgram, name)
 	return true
+}
+
+// checkTrigger follows the triggers of each table through the load. CREATE TABLE ends them.
+func (p *parser) checkTrigger(trigger Object, create []byte) {
+	t := p.tables[TableName{trigger.Database, trigger.On}]
+	if t == nil || p.Program != Mysqldump {
+		return
+	}
+
+	head := string(create[:min(len(create), HeadSize)])
+	if slices.Contains(t.triggers, trigger.Table) && !p.dropsTriggers {
+		p.refuse(RepeatedTrigger, t.name)
+	}
+	t.triggers = append(t.triggers, trigger.Table)
+	t.hasInsertTrigger = t.hasInsertTrigger || ddl.NewPhrase(head).Has("INSERT", "ON")
 }
 
 func (p *parser) refuse(kind RefusalKind, table TableName) {

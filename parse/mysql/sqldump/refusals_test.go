@@ -69,3 +69,34 @@ func FuzzRefusals(f *testing.F) {
 		}
 	})
 }
+
+func TestTriggersOfAppendedDumps(t *testing.T) {
+	triggerOn := func(event string) string {
+		return "DELIMITER ;;\n/*!50003 CREATE*/ /*!50003 TRIGGER tr AFTER " + event + " ON t FOR EACH ROW INSERT INTO log VALUES (1) */;;\nDELIMITER ;\n"
+	}
+	const rows, drop, again = "INSERT INTO \"t\" VALUES (1);\n", "/*!50032 DROP TRIGGER IF EXISTS tr */;\n", "CREATE TABLE \"t\" (n int);\n"
+	for statements, want := range map[string]RefusalKind{
+		rows + triggerOn("INSERT"):                               "",
+		triggerOn("DELETE") + rows:                               "",
+		triggerOn("INSERT") + rows:                               TriggeredRows,
+		triggerOn("UPDATE") + rows + triggerOn("UPDATE"):         RepeatedTrigger,
+		triggerOn("UPDATE") + rows + drop + triggerOn("UPDATE"):  "",
+		triggerOn("INSERT") + again + rows + triggerOn("INSERT"): "",
+	} {
+		s := read(t, dumpOfTable("10.11.19-MariaDB", "utf8mb4", "app.t", `"n" int`, statements+"DO 1"))
+		assert.Equal(t, want, s.Refusal.Kind, statements)
+	}
+}
+
+func TestOtherCharacterSetsAreNoDamage(t *testing.T) {
+	for _, tt := range []struct{ charset, table, insert, want string }{
+		{"sjis", "app.t", "INSERT INTO \"t\" VALUES ('\x95\x5c')", "sjis"},
+		{"sjis", "app.t", "INSERT INTO \"t\" VALUES ('a')", ""},
+		{"utf8mb4", "app.t", "INSERT INTO \"t\" VALUES ('\x95\x5c')", ""},
+		{"latin1", "app.größe", "INSERT INTO \"gr\xf6\xdfe\" VALUES ('a')", "latin1"},
+		{"latin1", "app.t", "INSERT INTO \"u\" VALUES ('a')", ""},
+	} {
+		s := read(t, dumpOfTable("10.11.19-MariaDB", tt.charset, tt.table, `"s" text`, tt.insert))
+		assert.Equal(t, tt.want, s.UnreadCharset, "%q", tt.insert)
+	}
+}

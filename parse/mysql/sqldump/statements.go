@@ -42,6 +42,7 @@ type parser struct {
 	hasBrackets bool  // the program writes DISABLE KEYS and ENABLE KEYS around the rows of a table
 	bareLine    int64 // of the first data section without them
 
+	dropsTriggers bool       // before it creates them, as with --add-drop-trigger
 	hasStatements bool       // one was read
 	end           programEnd // of the last statement
 
@@ -135,6 +136,7 @@ func (p *parser) check(isWhole bool) {
 	}
 	p.IsTruncated = len(p.in.peek(1)) == 0
 	if !p.IsTruncated || p.LacksEndMark || p.IsComplete { // otherwise the missing closing line says more
+		p.noteForeignText()
 		p.flag(BrokenStatement, p.in.line())
 	}
 	p.in.skipTo(lineEnd)
@@ -206,6 +208,9 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 		p.findBinaryColumns(t)
 	}
 	p.checkValues(t)
+	if t.hasInsertTrigger {
+		p.refuse(TriggeredRows, t.name)
+	}
 	if !p.skipToValues() {
 		return false
 	}

@@ -120,7 +120,7 @@ type statementScan struct {
 }
 
 func (x Syntax) scan(text []byte) statementScan {
-	s := statementScan{Syntax: x, text: text, isDoubleByte: doubleByteTest(x.Charset)}
+	s := statementScan{Syntax: x, text: text, isDoubleByte: DoubleByteTest(x.Charset)}
 	for s.at < len(text) && !s.isMalformed {
 		s.step()
 	}
@@ -306,8 +306,9 @@ func lineLength(text []byte) int {
 	return len(line)
 }
 
-// doubleByteTest follows MariaDB/server strings/ctype-big5.c, ctype-gbk.c, ctype-sjis.c and ctype-cp932.c.
-func doubleByteTest(charset string) func(first, second byte) bool {
+// DoubleByteTest returns nil unless the second byte of a character can be a backslash or a backtick in a character set.
+// It follows MariaDB/server strings/ctype-big5.c, ctype-gbk.c, ctype-sjis.c and ctype-cp932.c.
+func DoubleByteTest(charset string) func(first, second byte) bool {
 	switch charset {
 	case "big5":
 		return isBig5Pair
