@@ -81,6 +81,8 @@ type Backup struct {
 	named        map[sqldump.TableName]bool // see tables
 	held         holdings                   // see holdings
 	labelled     *label                     // see label
+	hollow       *Lack                      // see findHollowDumps
+	slot         string                     // see jobRun
 	isLinked     bool
 	compressions []string // of a dump that was read
 }
@@ -120,8 +122,11 @@ func (b *Backup) WhyBad() string {
 	return cmp.Or(b.Verdict.Damage, b.Verdict.Fault, b.Verdict.Reason)
 }
 
-// IsGood reports whether the backup was verified, and every premise about its own files holds. It may still have a Lack.
-func (b *Backup) IsGood() bool { return b.Verdict != nil && b.Verdict.Basis.Holds() }
+// Loads reports whether the backup was verified, and every premise about its own files holds. That alone is its verdict.
+func (b *Backup) Loads() bool { return b.Verdict != nil && b.Verdict.Basis.Holds() }
+
+// IsGood reports whether the backup is a good run of its job: it loads, and is not without the rows that it should have. It may still have a Lack.
+func (b *Backup) IsGood() bool { return b.Loads() && b.hollow == nil }
 
 // IsSealed reports whether only the age and the size of the backup can be seen: it is encrypted, or an archive of 7-Zip.
 func (b *Backup) IsSealed() bool { return b.Fault != nil && b.Fault.IsLimit && isSealed(b.Entry) }

@@ -42,6 +42,7 @@ func (f *Folder) isAfterBaseline(b *Backup) bool { return !b.earliestTime().Befo
 func (f *Folder) findChanges(ctx context.Context) {
 	f.findLacks(ctx)
 	for _, s := range f.Series {
+		s.reportHollowRun()
 		f.reportLacks(s)
 	}
 	if f.Target.IsSet() {

@@ -5,8 +5,11 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/rank"
+	"github.com/lastwrite/lastwrite/internal/backups/accepted"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // lacksRows reports whether the backup is a dump without any row of the application.
@@ -36,27 +39,45 @@ func (b *Backup) FilteredTables() (n int) {
 	return n
 }
 
-// rejectEmptyDumps decides about the dumps without rows, or with only some. Only the other backups show whether one is a failure, a deliberate
-// dump of the schema, or the dump of an empty database.
-func (f *Folder) rejectEmptyDumps() {
+// findHollowDumps finds the dumps without rows, or with only some, that stand in the place of a backup. They load, so they keep their verdict.
+// Only the other backups show whether one is a failure of its job, a deliberate dump of the schema, or the dump of an empty database.
+func (f *Folder) findHollowDumps() {
 	withData := lists.Where(f.Backups, func(b *Backup) bool { return b.IsGood() && !b.lacksRows() && !b.IsFiltered() })
 	for _, s := range f.Series {
 		var withRows *Backup
 		for _, b := range slices.Backward(s.Backups) {
 			switch {
-			case !b.IsGood(), b.IsFiltered() && f.IsNamed(b):
+			case !b.IsGood(), b.IsFiltered() && f.IsNamed(b), b.isListOfGrants():
 			case !b.lacksRows() && !b.IsFiltered():
 				withRows = b
 			case s.IsExtra(): // it is no run of a job
 			default:
-				b.reject(b.whyUseless(withRows, withData))
+				b.hollow = f.lackOfRows(b, withRows, withData)
 			}
 		}
 	}
 }
 
-// whyUseless returns "" for a dump that lacks rows for a good reason. earlier is one of its series that has some, or nil.
-func (b *Backup) whyUseless(earlier *Backup, withData []*Backup) string {
+// lackOfRows returns nil for a dump that lacks rows for a good reason. earlier is one of its series that has some, or nil.
+func (f *Folder) lackOfRows(b, earlier *Backup, withData []*Backup) *Lack {
+	predicate, advice := b.whyHollow(earlier, withData)
+	facts := lists.Map(b.databases(), func(name string) accepted.Fact { return accepted.Fact{Verb: accepted.LeftOut, Name: name} })
+	isAccepted := len(facts) > 0 && len(lists.Where(facts, f.Accepted(b).Has)) == len(facts)
+	if predicate == "" || isAccepted {
+		return nil
+	}
+
+	for _, name := range b.databases() {
+		b.Series.Changes.Names.Add(analyze.DatabaseName, name)
+	}
+	lack := &Lack{Text: b.Name + " " + predicate, Earlier: earlier, advice: "; " + advice, facts: facts}
+	if earlier != nil {
+		lack.Text += ", unlike " + earlier.Name
+	}
+	return lack
+}
+
+func (b *Backup) whyHollow(earlier *Backup, withData []*Backup) (predicate, advice string) {
 	s := b.Summary
 	hasItsRows := func(other *Backup) bool {
 		isShared := func(name string) bool {
@@ -67,21 +88,21 @@ func (b *Backup) whyUseless(earlier *Backup, withData []*Backup) string {
 	isBlank := s.Application.Tables+s.System.Tables == 0 && !s.HasObjects
 	switch {
 	case b.IsFiltered() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
-		return "the SQL dump was made with --where, so it has only some rows of its tables"
+		return "has only some rows of its tables", "make a backup without --where"
 	case s.Application.Tables == 0 && s.System.Tables > 0 && b.head.Database == "" && len(withData) == 0:
-		return "the SQL dump has no tables besides those of a new server; check which server the job connects to"
+		return "has no tables besides those of a new server", "check which server the job connects to"
 	case b.IsSchemaOnly() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
-		return "the SQL dump has the definitions of the tables but no rows, as with --no-data"
+		return "has the definitions of the tables but no rows", "make a backup without --no-data"
 	case isBlank && (earlier != nil || len(s.DatabaseNames) == 0 || len(withData) == 0):
-		return "the SQL dump has no table; check the privileges of the account that makes it"
+		return "has no table", "check the privileges of the account that makes it"
 	}
-	return ""
+	return "", ""
 }
 
-func (b *Backup) reject(reason string) {
-	if reason != "" {
-		b.Verdict.Basis = append(b.Verdict.Basis, analyze.DataPresent.Of("").Contradicted(reason))
-		b.Verdict.Reason = reason
+// reportHollowRun raises an alarm until the job has its rows again.
+func (s *Series) reportHollowRun() {
+	if b := lists.First(s.Backups, (*Backup).Loads); b != nil && b.hollow != nil {
+		s.Changes.raise(prose.Either(b.hollow.Earlier != nil, report.Changed, report.Gap), b.hollow.Text+b.hollow.advice, b.hollow.facts...)
 	}
 }
 

@@ -66,7 +66,8 @@ func (d *difference) explainsAbsentDatabase(name string) bool {
 
 func (d *difference) explainsAbsentTable(table sqldump.TableName) bool {
 	inSQL := d.nameInSQL(table)
-	if d.facts.Has(d.drop("table", table)) || d.facts.Has(d.omission(table)) || d.logged.Removes(inSQL.Database, inSQL.Table) {
+	isLeftOut := d.facts.Has(d.omission(table)) || d.facts.Has(d.omission(sqldump.TableName{Database: table.Database}))
+	if isLeftOut || d.facts.Has(d.drop("table", table)) || d.logged.Removes(inSQL.Database, inSQL.Table) {
 		return true
 	}
 

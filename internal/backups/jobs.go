@@ -23,6 +23,7 @@ type jobRun struct {
 	content string
 	name    string // the key of its path
 	job     string // the result of assignJobs
+	slot    string // the word of its name that a rotation takes for a turn, although it may name a server; otherwise ""
 }
 
 func (r *jobRun) undatedPath() string { return withoutRun(r.path) + dumpSuffix(r.entry) }

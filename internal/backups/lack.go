@@ -30,8 +30,8 @@ func (b *Backup) Lack() *Lack { return b.lackAmong(nil) }
 
 // lackAmong is Lack for the tables that match, or for all with nil.
 func (b *Backup) lackAmong(matches func(database, table string) bool) *Lack {
-	if b.Series == nil {
-		return nil
+	if b.Series == nil || b.hollow != nil {
+		return b.hollow
 	}
 
 	isNeeded := func(t sqldump.TableName) bool { return matches(t.Database, t.Table) }

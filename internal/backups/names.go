@@ -52,6 +52,8 @@ var (
 	port       = regexp.MustCompile(`^\pL*33\d\d$`)
 	// serverNumber matches a number that counts servers, although the path has no date.
 	serverNumber = regexp.MustCompile(`(?i)\b(` + serverWords + `)-(\d{1,3})\b|\b(db)-(\d{1,3}/)`)
+	// rotatedDump matches the names that logrotate gives to a dump.
+	rotatedDump = regexp.MustCompile(`(?i)\.sql(\.\d{1,3}|-\d{8})(\.\pL\w*)?$`)
 	// unfinishedSuffix is what scripts add to the name of a backup until its run has ended.
 	unfinishedSuffix = regexp.MustCompile(`[._-](tmp|temp|part|partial|incomplete|in[-_]?progress)$`)
 )
@@ -237,7 +239,7 @@ func scheduleOf(e *pathlist.Entry) string {
 }
 
 func isDumpPath(name string) bool {
-	return pathlist.IsDumpName(withoutUnfinished(name))
+	return pathlist.IsDumpName(withoutUnfinished(name)) || rotatedDump.MatchString(name)
 }
 
 // dumpSuffix tells the dumps of a job from its other backups.

@@ -109,6 +109,7 @@ func (r *resolver) choose(ctx context.Context, furthestFirst []*candidate) (*can
 
 	if !r.isChosen(chosen.Backup) {
 		r.warnOfAssumedServer(chosen, ofServer)
+		r.warnOfUnsearchedLogs(chosen.Backup)
 		refusal = cmp.Or(r.refuseDoubtedLogs(chosen), r.refuseUnusableRival(chosen), r.refuseUnknownOrder(chosen, ofServer))
 	}
 	return chosen, cmp.Or(refusal, r.refuseBranches(chosen), r.refuseRecurringGTID(ctx, chosen), r.refusePastEnd(ctx, chosen))
@@ -142,7 +143,7 @@ func (r *resolver) candidates(ctx context.Context) (all []*candidate) {
 func (r *resolver) mayBeBetter(earlier, later *Backup) bool {
 	lack := later.lackAmong(r.Tables)
 	switch {
-	case r.hasOnlyFileTime(later):
+	case r.hasOnlyFileTime(later), earlier.slot != later.slot:
 		return true
 	case lack != nil:
 		return earlier.lackAmong(r.Tables) == nil || earlier == lack.Earlier
@@ -286,6 +287,8 @@ func (b *Backup) whyUnusable() string {
 	switch {
 	case b.Fault != nil:
 		return b.Fault.Text
+	case b.hollow != nil:
+		return b.hollow.Text
 	case !b.IsGood():
 		return b.Verdict.Reason
 	case b.Kind == Dump && b.IsDir:

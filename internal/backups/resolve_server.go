@@ -66,11 +66,13 @@ func (r *resolver) groupByServer(all []*candidate) map[*candidate]int {
 
 // kinshipOf weighs the evidence, the strongest first. Names decide only where the contents do not.
 func (r *resolver) kinshipOf(a, b *candidate) kinship {
-	if known := provenKinship(a, b); known != unknownServers {
+	if known := r.provenKinship(a, b); known != unknownServers {
 		return known
 	}
 
 	switch {
+	case a.Backup.Series == b.Backup.Series: // only their turns join them
+		return differentServers
 	case a.Backup.isOfOtherServer(b.Backup):
 		return differentServers
 	case a.isOutdatedBeside(b.Point), b.isOutdatedBeside(a.Point), a.Backup.isWithoutRows(), b.Backup.isWithoutRows():
@@ -83,8 +85,9 @@ func (r *resolver) kinshipOf(a, b *candidate) kinship {
 	return unknownServers
 }
 
-func provenKinship(a, b *candidate) kinship {
-	if a.Backup.Series == b.Backup.Series {
+func (r *resolver) provenKinship(a, b *candidate) kinship {
+	// By stating its schedule, the owner has confirmed a job.
+	if s := a.Backup.Series; s == b.Backup.Series && (a.Backup.slot == b.Backup.slot || r.Accepted(a.Backup).Interval(s.Name) > 0) {
 		return sameServer
 	}
 	return cmp.Or(kinshipByUUID(a.Backup, b.Backup), kinshipByLogs(a, b))
@@ -102,7 +105,7 @@ func (p *Point) isOutdatedBeside(other *Point) bool {
 func (r *resolver) warnOfAssumedServer(chosen *candidate, ofServer []*candidate) {
 	for _, other := range ofServer {
 		isRival := !other.Backup.Series.IsExtra() && !other.Backup.isWithoutRows() && chosen.Backup.hasOwnFolder(other.Backup)
-		if isRival && provenKinship(chosen, other) == unknownServers {
+		if isRival && r.provenKinship(chosen, other) == unknownServers {
 			text := chosen.Backup.Name + " is taken for a backup of the same server as " + other.Backup.Name + ", but no position proves that"
 			r.result.Warnings = append(r.result.Warnings, text)
 			return

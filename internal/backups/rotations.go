@@ -8,6 +8,8 @@ import (
 
 	"github.com/lastwrite/lastwrite/internal/backups/schedule"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/kit/wallclock"
 )
 
 // A rotation is runs with the same content whose names differ in one word, as weekdays in any language or counters do. That word
@@ -30,7 +32,7 @@ type slotRun struct {
 	when time.Time
 }
 
-func (r slotRun) slot() string { return r.words[r.at] }
+func (r slotRun) word() string { return r.words[r.at] }
 
 func (r slotRun) stem() string { return r.key(slices.Concat(r.words[:r.at], r.words[r.at+1:])) }
 
@@ -48,15 +50,16 @@ func joinRotations(all []*namedRun, timeOf func(*jobRun) time.Time) {
 	groups := groupBy(candidates, func(r slotRun) string { return r.stem() + "\x00" + scheduleOf(r.entry) })
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		if runs := groups[key]; isRotation(runs) {
+			isDoubted := mayBeOfServers(runs)
 			for _, r := range runs {
-				r.job = r.stem()
+				r.job, r.slot = r.stem(), prose.If(isDoubted, "%s", r.word())
 			}
 		}
 	}
 }
 
 func isRotation(oldestFirst []slotRun) bool {
-	slots := len(groupBy(oldestFirst, slotRun.slot))
+	slots := len(groupBy(oldestFirst, slotRun.word))
 	if slots < fewestSlots {
 		return false
 	}
@@ -75,13 +78,22 @@ func isRotation(oldestFirst []slotRun) bool {
 	return slots >= workingWeek || isOneRound && (lacksOneDay || !slices.ContainsFunc(turns, slotRun.mayNameAServer))
 }
 
-// mayNameAServer is false only for a counter. Clones named east, west and north may take turns too, and a restore must not choose among them.
+// mayBeOfServers reports whether the slots of a rotation are neither counters nor weekdays. Clones named east, west, north and south may
+// take turns too. One age does for their check, but a restore must not choose among them.
+func mayBeOfServers(runs []slotRun) bool {
+	words := lists.Distinct(runs, slotRun.word)
+	isNumber := func(word string) bool { return digits.FindString(word) == word }
+	areCounters := len(lists.Where(words, isNumber)) == len(words) || !slices.ContainsFunc(runs, slotRun.mayNameAServer)
+	return !areCounters && !wallclock.AreWeekdays(words)
+}
+
+// mayNameAServer is false only for a counter.
 func (r slotRun) mayNameAServer() bool {
-	return r.isNamedLikeAServer() || !digits.MatchString(r.slot())
+	return r.isNamedLikeAServer() || !digits.MatchString(r.word())
 }
 
 func (r slotRun) isNamedLikeAServer() bool {
-	return r.content == "" || numberedServer.MatchString(r.slot())
+	return r.content == "" || numberedServer.MatchString(r.word())
 }
 
 // turnsOf returns the first run of each turn of a slot. It returns nil if the slots do not take turns: the jobs of several servers
@@ -95,9 +107,9 @@ func turnsOf(oldestFirst []slotRun) (turns []slotRun) {
 
 		last := turns[len(turns)-1]
 		switch since := r.when.Sub(last.when); {
-		case r.slot() != last.slot() && since < oneNight:
+		case r.word() != last.word() && since < oneNight:
 			return nil
-		case r.slot() != last.slot(), since > schedule.Week-schedule.Drift:
+		case r.word() != last.word(), since > schedule.Week-schedule.Drift:
 			turns = append(turns, r)
 		case since > day-schedule.MinInterval:
 			return nil

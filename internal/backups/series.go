@@ -41,6 +41,8 @@ type Series struct {
 	rhythm       time.Duration  // 0 if it has none
 	extraOf      *Series        // see findExtras
 	hasFasterJob bool           // with its databases
+
+	hasUnsearchedLogs bool // see findUndumpedTables
 }
 
 // Sealed returns the newest backup of which only age and size can be seen, nil if there is none after the newest point.
@@ -128,7 +130,7 @@ func (f *Folder) jobsOf(newestFirst []*Backup) map[*Backup]string {
 
 	jobs := map[*Backup]string{}
 	for i, r := range all {
-		jobs[newestFirst[i]] = r.job
+		jobs[newestFirst[i]], newestFirst[i].slot = r.job, r.slot
 		if r.content == "" {
 			jobs[newestFirst[i]] = cmp.Or(byPath[r.undatedPath()], byName[r.name], r.job)
 		}
@@ -311,11 +313,11 @@ func (s *Series) Period() string {
 	})
 }
 
-// Group sorts the backups into series, and rejects the dumps that their series shows to be useless.
+// Group sorts the backups into series, and finds the dumps that lack the rows of their job.
 func (f *Folder) Group() {
 	f.Series = f.groupSeries()
 	f.findExtras()
-	f.rejectEmptyDumps()
+	f.findHollowDumps()
 }
 
 // FindPoints groups the backups into series, and finds the newest restorable point of each among the good backups that isCandidate selects.

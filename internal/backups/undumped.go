@@ -24,7 +24,8 @@ func (f *Folder) findUndumpedTables(ctx context.Context, s *Series, newestFirst 
 	for _, l := range binlogs {
 		size += l.Size
 	}
-	if len(binlogs) == 0 || size > f.ComparedBytes { // an outage cannot wait for weeks of logs
+	s.hasUnsearchedLogs = size > f.ComparedBytes // an outage cannot wait for weeks of logs
+	if len(binlogs) == 0 || s.hasUnsearchedLogs {
 		return
 	}
 	for _, b := range dumps {
@@ -64,5 +65,12 @@ func (f *Folder) noteUndumped(s *Series, p *Point, newestFirst []*Backup) {
 		tables := lists.Map(missing, func(n logs.Need) sqldump.TableName { return sqldump.TableName{Database: n.Database, Table: n.Table} })
 		text := b.Name + " lacks " + prose.JoinFirst(quoteTables(tables, &s.Changes.Names), maxListed) + ", which the logs after " + complete.Name + " have"
 		s.lacks[b] = append(s.lacks[b], &Lack{Text: text, Earlier: complete, tables: tables})
+	}
+}
+
+func (r *resolver) warnOfUnsearchedLogs(b *Backup) {
+	if b.Series.hasUnsearchedLogs {
+		text := "the logs before " + b.Name + " are too large to search now for tables that its job leaves out; lastwrite verify does that"
+		r.result.Warnings = append(r.result.Warnings, text)
 	}
 }

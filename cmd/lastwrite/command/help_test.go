@@ -223,3 +223,11 @@ func parses(line string, whole bool) error {
 	}
 	return cmd.ValidateArgs(cmd.Flags().Args())
 }
+
+func TestTheRulesOfTheNightlyCheckFitOneScreen(t *testing.T) {
+	page, _, _ := run(80, "help", "manual", "verify")
+	_, rules, _ := strings.Cut(strip(page), "\nAges and changes\n")
+	rules, _, hasEnd := strings.Cut(rules, "\nSetting the ages\n")
+	require.True(t, hasEnd)
+	assert.LessOrEqual(t, strings.Count("Ages and changes\n"+rules, "\n"), 24, rules)
+}

@@ -35,7 +35,7 @@ func (c *chooser) describeVerdict(b *backups.Backup, set *analyze.BackupSet) {
 
 // whyIncomplete returns a clause about the fault of a backup, or else about what it lacks of earlier ones. It is "" if there is neither.
 func whyIncomplete(b *backups.Backup) string {
-	if lack := b.Lack(); lack != nil && b.IsGood() {
+	if lack := b.Lack(); lack != nil && b.Loads() {
 		return lack.Text
 	}
 	return b.WhyBad()

@@ -58,8 +58,10 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		return "this backup was not read; check it with lastwrite verify", ""
 	case b.Outcome() == report.BackupBad:
 		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason), ""
-	case !b.IsGood():
+	case !b.Loads():
 		return "this backup was not checked: " + b.Verdict.Reason, ""
+	case !b.IsGood():
+		return b.Lack().Text, ""
 	case b.IsSchemaOnly():
 		return "this SQL dump has no rows, only the definitions of its tables", ""
 	case b.IsFiltered():

@@ -72,7 +72,10 @@ func (c *chooser) resolveRestore(ctx context.Context) {
 		}
 		shown = f.Resolve(ctx, backups.Need{Accepts: hasRows, Tables: func(database, _ string) bool { return slices.Contains(databases, database) }})
 	}
-	if shown.HasCompletePoint && !c.hasNodes() { // only the user knows whether the later writes or the lost data matter more
+
+	// Only the user knows which server is meant, and whether the later writes or the lost data matter more.
+	isChoice := shown.HasCompletePoint || shown.Refusal != nil && len(shown.Refusal.Options) > 1
+	if isChoice && !c.hasNodes() {
 		c.restore = shown
 	}
 	isDecided := shown.Point != nil && !shown.HasCompletePoint

@@ -160,7 +160,7 @@ func (r *Result) WarnOfLateLogs(now time.Time) {
 }
 
 func (r *Result) describeDelay(s *report.Series, since string) string {
-	subject := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.If(!s.Encrypted.IsZero(), "encrypted ") + "backup"
+	subject := prose.If(len(r.Backups.Series) > 1, "%s: ", s.Name) + "the newest " + prose.Either(s.Encrypted.IsZero(), "usable", "encrypted") + " backup"
 	return subject + " is " + since + " old, but " + prose.Either(s.Schedule != "", "its job ran "+s.Schedule, "without a schedule the limit is "+s.Limit)
 }
 

@@ -45,12 +45,12 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 			n.Details = append(n.Details, "the dump was made without --routines, so it lacks any stored procedures and functions")
 		}
 		if isVerified && !f.IsSuperseded(b) {
-			n.Basis = b.Verdict.Basis // its series may have refuted it since
+			n.Basis = b.Verdict.Basis
 			n.Verdict = b.Outcome()
 			n.Restorable = n.Verdict == report.BackupGood
 			n.IsSealed = b.IsSealed() && b.Series != nil
 			n.How = cmp.Or(b.Verdict.Reason, n.How)
-			if lack := b.Lack(); lack != nil && b.IsGood() {
+			if lack := b.Lack(); lack != nil && b.Loads() {
 				n.IsIncomplete = true
 				n.How = "it" + strings.TrimPrefix(lack.Text, b.Name)
 			}
