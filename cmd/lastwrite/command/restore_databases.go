@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -34,20 +35,10 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 	defer a.LogProblems(env)
 
 	// The operator drops the live tables before the command runs, so that must not refuse.
-	refused := rows.RefusedReplays(ctx, env, parts, args, o)
-	for i, part := range parts {
-		if reason := refused[part.Name]; reason != "" {
-			flags := recovery.Line("--table %s --until %s", tables.Pattern(part.Name+".*"), cmp.Or(o.Until, "end"))
-			parts[i].Shortfall = reason + ". For the other ways, run lastwrite dump with " + flags
-		}
-	}
-
-	missed := lists.Where(parts, func(p choice.Database) bool { return p.Undecided != nil || p.Shortfall != "" })
-	present := lists.Where(parts, func(p choice.Database) bool { return !p.IsDropped || p.Shortfall != "" })
-	printDatabaseAnswer(env, present, missed, describeUnread(each), loadCommand(present, missed, args, o))
-	offerDumpAlone(env, parts, missed, args)
-	for _, part := range parts {
-		if err := printDatabase(ctx, env, part); err != nil {
+	load := planLoad(ctx, env, parts, args, o)
+	load.printAnswer(env, describeUnread(each))
+	for _, part := range load.parts {
+		if err := printDatabase(ctx, env, part, load.replays[part.Name], cmp.Or(o.Until, "end")); err != nil {
 			return true, err
 		}
 	}
@@ -55,7 +46,7 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 	switch {
 	case wantsScript:
 		return true, &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New("no script was written: dumps without accounts replace no server. Use the command above")}
-	case len(missed) > 0, len(present) == 0, len(each.Unread) > 0:
+	case len(load.missed()) > 0, len(load.present()) == 0, len(each.Unread) > 0:
 		return true, &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
 	}
 	return true, nil
@@ -90,40 +81,80 @@ func describeUnread(each choice.Databases) string {
 	return prose.If(len(names) > 0, "%s cannot be read, and may have other databases; lastwrite verify says why", prose.JoinFirst(names, prose.MostNamed))
 }
 
-// loadCommand returns the command line that loads all databases which reach the point, "" if none does.
-func loadCommand(all, missed []choice.Database, paths []string, o invocation.InputOptions) string {
-	reached := lists.Where(all, func(p choice.Database) bool { return p.Undecided == nil && p.Shortfall == "" })
-	if len(reached) == 0 {
-		return ""
-	}
-
-	client := prose.Either(strings.Contains(reached[0].Dump.Server, "MariaDB"), "mariadb", "mysql")
-	client += prose.If(slices.ContainsFunc(reached, needsComments), " --comments")
-	return "lastwrite " + dumpArguments(reached, len(missed) > 0, paths, o) + " | " + client
+// A databaseLoad is the command that restores the databases of a job, each as far as it can be.
+type databaseLoad struct {
+	parts   []choice.Database // Source is the point that each reaches
+	replays map[string]rows.Replay
+	paths   []string
+	options invocation.InputOptions
 }
 
-func needsComments(p choice.Database) bool { return p.Dump.Summary.NeedsComments.Kind != "" }
+func planLoad(ctx context.Context, env invocation.Env, parts []choice.Database, paths []string, o invocation.InputOptions) databaseLoad {
+	l := databaseLoad{parts: slices.Clone(parts), replays: rows.ForecastReplays(ctx, env, parts, paths, o), paths: paths, options: o}
+	for i, part := range l.parts {
+		if earlier := l.replays[part.Name].Earlier; earlier != nil {
+			l.parts[i].Source, l.parts[i].IsDropped = earlier, false
+		}
+	}
+	return l
+}
+
+// present returns the databases that exist at their point.
+func (l databaseLoad) present() []choice.Database {
+	return lists.Where(l.parts, func(p choice.Database) bool { return !p.IsDropped })
+}
+
+// missed returns those of which something does not reach the requested point.
+func (l databaseLoad) missed() []choice.Database {
+	return lists.Where(l.parts, func(p choice.Database) bool { return p.Undecided != nil || !l.replays[p.Name].IsWhole() })
+}
+
+// loaded returns those that the command writes.
+func (l databaseLoad) loaded() []choice.Database {
+	return lists.Where(l.present(), func(p choice.Database) bool { return p.Undecided == nil && l.replays[p.Name].Failure == nil })
+}
+
+func (l databaseLoad) hasReplay(matches func(rows.Replay) bool) bool {
+	return slices.ContainsFunc(l.loaded(), func(p choice.Database) bool { return matches(l.replays[p.Name]) })
+}
+
+// arguments make lastwrite print the SQL. They are quoted.
+func (l databaseLoad) arguments() string {
+	line := strings.TrimPrefix(recovery.Request{Paths: l.paths}.Line("dump"), "lastwrite ")
+	if l.options.Choose != "" {
+		line += recovery.Line(" --choose %s", l.options.Choose)
+	}
+
+	loaded := l.loaded()
+	for i := 0; i < len(loaded) && len(loaded) < len(l.present()); i++ {
+		line += recovery.Line(" --table %s", tables.Pattern(loaded[i].Name+".*"))
+	}
+	if loaded[0].Point != nil {
+		line += recovery.Line(" --until %s", cmp.Or(l.options.Until, "end"))
+	}
+	return line + prose.If(l.hasReplay(func(r rows.Replay) bool { return !r.IsWhole() }), " --or-earlier")
+}
+
+func (l databaseLoad) clientOptions() string {
+	needsComments := func(p choice.Database) bool { return p.Dump.Summary.NeedsComments.Kind != "" }
+	return prose.If(slices.ContainsFunc(l.loaded(), needsComments), " --comments")
+}
+
+// rehearsalOptions also name a time zone, because the private server is not the source. The script splits them at spaces.
+func (l databaseLoad) rehearsalOptions() string {
+	return l.clientOptions() + prose.If(l.usesSystemZone(), " --init-command=SET%s='%s'", replay.TimeZoneVariable, replay.SystemZone)
+}
+
+func (l databaseLoad) usesSystemZone() bool {
+	return l.hasReplay(func(r rows.Replay) bool { return r.UsesSystemZone })
+}
 
 func hasEvents(p choice.Database) bool {
 	return p.Dump.Summary != nil && slices.ContainsFunc(p.Dump.Summary.Objects, func(o sqldump.Object) bool { return o.Kind == sqldump.Event })
 }
 
-// dumpArguments make lastwrite print the SQL of some databases. They are quoted.
-func dumpArguments(parts []choice.Database, isSelection bool, paths []string, o invocation.InputOptions) string {
-	line := strings.TrimPrefix(recovery.Request{Paths: paths}.Line("dump"), "lastwrite ")
-	if o.Choose != "" {
-		line += recovery.Line(" --choose %s", o.Choose)
-	}
-	for i := 0; i < len(parts) && isSelection; i++ {
-		line += recovery.Line(" --table %s", tables.Pattern(parts[i].Name+".*"))
-	}
-	if parts[0].Point != nil {
-		line += recovery.Line(" --until %s", cmp.Or(o.Until, "end"))
-	}
-	return line
-}
-
-func printDatabaseAnswer(env invocation.Env, all, missed []choice.Database, unread, command string) {
+func (l databaseLoad) printAnswer(env invocation.Env, unread string) {
+	all, missed, loaded := l.present(), l.missed(), l.loaded()
 	if len(all) == 0 {
 		invocation.PrintFolded(env, "", "No database is left at that point. Choose an earlier one.")
 		return
@@ -137,34 +168,48 @@ func printDatabaseAnswer(env invocation.Env, all, missed []choice.Database, unre
 	invocation.PrintFolded(env, "", escape.Text(headline+prose.If(unread != "", " But %s.", unread)))
 
 	hasLogs := slices.ContainsFunc(all, func(p choice.Database) bool { return p.Point != nil })
-	invocation.PrintFolded(env, "  Loss   ", "The files do not show how much was written after "+prose.Either(hasLogs, "the point", "each dump")+
-		". The dumps have no accounts or privileges.")
-	if command != "" && slices.ContainsFunc(all, hasEvents) {
-		invocation.PrintFolded(env, "  Do     ", "Keep event_scheduler OFF until you have checked the data. "+
-			"Otherwise the events run as soon as they are loaded.")
-	}
-	if command != "" {
-		loaded := prose.Either(len(missed) > 0, "only the rest", prose.Either(len(all) == 1, "it", "them"))
-		invocation.PrintFolded(env, "  Next   ", "Load "+loaded+" into a running server. "+
-			"The load stops at a table that exists, so drop or rename those first:")
-		fmt.Fprintln(env.Stdout, escape.Text(command))
-	}
-}
-
-// offerDumpAlone prints the command for the state of the only dump, if none of its databases reaches the point.
-func offerDumpAlone(env invocation.Env, all, missed []choice.Database, paths []string) {
-	isOfOtherDump := func(p choice.Database) bool { return p.Dump != all[0].Dump || p.Undecided != nil }
-	if len(missed) < len(all) || slices.ContainsFunc(all, isOfOtherDump) {
+	lost := prose.If(l.lacking() != "", "The load lacks changes of %s from before the point, as stated below. ", l.lacking())
+	invocation.PrintFolded(env, "  Loss   ", escape.Text(lost+"The files do not show how much was written after "+
+		prose.Either(hasLogs, "the point", "each dump")+". The dumps have no accounts or privileges."))
+	if len(loaded) == 0 {
 		return
 	}
 
-	alone := choice.Database{Dump: all[0].Dump}
-	invocation.PrintFolded(env, "  Next   ", "To load the dump alone, without any later change:")
-	fmt.Fprintln(env.Stdout, escape.Text(loadCommand([]choice.Database{alone}, nil, paths, invocation.InputOptions{Choose: alone.Dump.Name})))
+	if slices.ContainsFunc(loaded, hasEvents) || l.hasReplay(func(r rows.Replay) bool { return r.HasEvents }) {
+		invocation.PrintFolded(env, "  Do     ", "Keep event_scheduler OFF until you have checked the data. "+
+			"Otherwise the events run as soon as they are loaded.")
+	}
+	if l.usesSystemZone() {
+		invocation.PrintFolded(env, "  Do     ", "On another server than the source, give the client the source's system time zone, such as +02:00: "+replay.TimeZoneOption)
+	}
+
+	which := prose.Either(len(loaded) < len(all), "only the rest", prose.Either(len(all) == 1, "it", "them"))
+	invocation.PrintFolded(env, "  Next   ", "Load "+which+" into a running server. The load stops at a table that exists, so drop or rename those first:")
+	client := prose.Either(strings.Contains(loaded[0].Dump.Server, "MariaDB"), "mariadb", "mysql")
+	fmt.Fprintln(env.Stdout, escape.Text("lastwrite "+l.arguments()+" | "+client+l.clientOptions()))
+}
+
+// describeExceptions returns a clause about the loaded databases that lack changes from before the point, "" if none does.
+func (l databaseLoad) describeExceptions() string {
+	return prose.If(l.lacking() != "", ", without some changes of %s; lastwrite restore says which", l.lacking())
+}
+
+// lacking names the loaded databases that lack changes from before the point.
+func (l databaseLoad) lacking() string {
+	lacking := lists.Where(l.loaded(), func(p choice.Database) bool { return !l.replays[p.Name].IsWhole() })
+	return prose.JoinFirst(lists.Map(lacking, func(p choice.Database) string { return p.Name }), prose.MostNamed)
+}
+
+// needsServer reports whether the logs reach the point of a database, and only a server can replay them.
+func (l databaseLoad) needsServer() bool {
+	return slices.ContainsFunc(l.parts, func(p choice.Database) bool {
+		r := l.replays[p.Name]
+		return p.Shortfall == "" && (r.Obstacle != "" || r.Failure != nil)
+	})
 }
 
 // printDatabase names the source of a database, and the destructive statements of its replay.
-func printDatabase(ctx context.Context, env invocation.Env, part choice.Database) error {
+func printDatabase(ctx context.Context, env invocation.Env, part choice.Database, r rows.Replay, until string) error {
 	row := func(kind, text string) {
 		if text != "" {
 			invocation.PrintFolded(env, fmt.Sprintf("  %-9s", kind), escape.Text(text))
@@ -180,7 +225,20 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 	row("to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))
 	row("from", part.Source.Needs())
 	row("warning", part.Passed)
-	row("cannot", part.Shortfall)
+	if r.Failure != nil {
+		row("cannot", strings.ReplaceAll(r.Failure.Error(), "\n", "; "))
+		return nil
+	}
+
+	flags := recovery.Line("--table %s --until %s", tables.Pattern(part.Name+".*"), until)
+	row("cannot", prose.If(r.Obstacle != "", "go further, and loses its later changes: %s", r.Obstacle)+
+		prose.If(r.Obstacle != "" && part.Shortfall == "", ". For the other ways, run lastwrite dump with %s", flags))
+	for _, text := range r.Losses {
+		row("loses", text)
+	}
+	for _, text := range r.Caveats {
+		row("warning", text)
+	}
 
 	selection := tables.NewSelection([]string{tables.Pattern(part.Name + ".*")})
 	found, err := pointintime.FindDestructions(ctx, &part.Source.Replay, selection)

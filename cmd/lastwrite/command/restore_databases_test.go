@@ -114,7 +114,7 @@ func TestOneDatabaseGetsTheCommandToo(t *testing.T) {
 
 	status, page, _ = cli.Run(t, "restore", dump, "--until", "2027-01-06 12:00Z")
 	assert.Equal(t, 1, status)
-	assert.Regexp(t, `(?s)and forum cannot.*the dump alone.* --choose forum \| mariadb\n`, string(page))
+	assert.Regexp(t, `(?s)and forum cannot.* --or-earlier \| mariadb\n.*loses its later changes`, string(page))
 }
 
 func TestALossInTheOnlyDatabaseIsAsked(t *testing.T) {
@@ -141,11 +141,19 @@ func TestRestoreAdvisesNoLoadThatDumpRefuses(t *testing.T) {
 	assert.Contains(t, output, " --until end | mariadb")
 
 	const newest = "wiki_2026-12-28.sql"
-	f.write(newest, []byte(strings.Replace(string(f.read(newest)), "\n);", "\n) WITH SYSTEM VERSIONING;", 1)))
+	f.remove("wiki_2026-12-27.sql")
+	widened := strings.NewReplacer("Database: wiki", "Database: shop", "pages", "orders", "`a` int", "`a` int, `b` int, `c` int", "(1),(2),(3)", "(1,2,3)")
+	f.write(newest, []byte(widened.Replace(string(f.read(newest)))))
 	status, output = f.run(nil, "restore", f.dir)
 	assert.Equal(t, 1, status, output)
-	assert.Contains(t, output, "system-versioned")
+	assert.Contains(t, output, " --until end --or-earlier | mariadb")
+	assert.Contains(t, output, "schema change")
 	assert.NotContains(t, output, " --until end | mariadb")
+
+	status, sql, messages := cli.Run(t, "dump", f.dir, "--until", "end", "--or-earlier")
+	require.Zero(t, status, messages)
+	assert.Contains(t, string(sql), "(1,2,3)")
+	assert.Contains(t, messages, "shop reaches only")
 
 	script := filepath.Join(t.TempDir(), "rehearse.sh")
 	status, output = f.run(nil, "restore", f.dir, "--until", "end", "--choose", "wiki_2026-12-28", "--rehearse", "-o", script)

@@ -15,7 +15,6 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/restore"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
-	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/kit/escape"
@@ -72,9 +71,10 @@ func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o i
 	a, each, err := chooseDatabases(ctx, env, args, o)
 
 	// Where dump cannot replay the logs, it advises this rehearsal of a named backup: a server replays them then.
-	if o.Choose != "" && len(rows.RefusedReplays(ctx, env, each.Parts, args, o)) > 0 {
+	load := planLoad(ctx, env, each.Parts, args, o)
+	if o.Choose != "" && load.needsServer() {
 		a.Close()
-		each = choice.Databases{}
+		each, load = choice.Databases{}, databaseLoad{}
 	}
 
 	if err == nil && len(each.Parts) == 0 {
@@ -89,7 +89,7 @@ func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o i
 	if unread := describeUnread(each); unread != "" {
 		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, unread)
 	}
-	r, err := rehearsalOf(env, a, each.Parts, args, o)
+	r, err := rehearsalOf(env, a, load, o)
 
 	// A rehearsal runs unattended, and its success is taken for that of the last run of the backup job.
 	if skipped := a.Choice.Skipped; err == nil && skipped != nil {
@@ -100,10 +100,10 @@ func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o i
 }
 
 // rehearsalOf takes the dumps of the parts, if there are any, and otherwise the backup that the analysis has chosen.
-func rehearsalOf(env invocation.Env, a *invocation.Analysis, parts []choice.Database, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
-	if len(parts) > 0 {
+func rehearsalOf(env invocation.Env, a *invocation.Analysis, load databaseLoad, o invocation.InputOptions) (restore.Rehearsal, error) {
+	if len(load.parts) > 0 {
 		a.PrintProblems(env)
-		return rehearseDatabases(parts, args, o)
+		return rehearseDatabases(load)
 	}
 
 	// A dump without accounts has no parts if it names no database, or if a newer one is skipped.
@@ -131,13 +131,17 @@ func noRehearsal(status int, why string) error {
 }
 
 // rehearseDatabases rehearses the command that restore prints for the dumps of single databases.
-func rehearseDatabases(parts []choice.Database, paths []string, o invocation.InputOptions) (restore.Rehearsal, error) {
+func rehearseDatabases(load databaseLoad) (restore.Rehearsal, error) {
+	parts := load.parts
 	for _, p := range parts {
 		if p.Undecided != nil {
 			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Undecided.Reason)
 		}
 		if p.Shortfall != "" {
 			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Shortfall)
+		}
+		if err := load.replays[p.Name].Failure; err != nil {
+			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+err.Error())
 		}
 	}
 
@@ -154,7 +158,7 @@ func rehearseDatabases(parts []choice.Database, paths []string, o invocation.Inp
 
 	newest := slices.MaxFunc(parts, func(a, b choice.Database) int { return a.Source.CompareTime(b.Source) })
 	source.Set = &analyze.BackupSet{
-		Reaches: newest.Source.String(), Tables: analyze.Gather(parts, unchangedTables),
+		Reaches: newest.Source.String() + load.describeExceptions(), Tables: analyze.Gather(parts, unchangedTables),
 		Sources: "the dumps of " + prose.JoinFirst(lists.Map(parts, func(p choice.Database) string { return p.Name }), prose.MostNamed),
 	}
 	if len(dumps) == 1 {
@@ -164,8 +168,8 @@ func rehearseDatabases(parts []choice.Database, paths []string, o invocation.Inp
 		source.Set.Transactions = max(source.Set.Transactions, p.Source.Replay.Transactions)
 	}
 
-	r := restore.RehearseLoad(source, dumpArguments(parts, false, paths, o))
-	r.ClientOptions += prose.If(slices.ContainsFunc(parts, needsComments), " --comments")
+	r := restore.RehearseLoad(source, load.arguments())
+	r.ClientOptions += load.rehearsalOptions()
 	return r, nil
 }
 

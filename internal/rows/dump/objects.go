@@ -33,7 +33,7 @@ func (o object) isView() bool { return o.Kind == string(objectdef.View) }
 // uses returns the name of a view, and the names in its definition.
 func (o object) uses() (ddl.Name, []ddl.Name) {
 	view := o.described
-	return ddl.NewName(view.Name.Database, view.Name.Object), ddl.Parse(view.Create, view.Name.Database).Mentions
+	return ddl.NewName(view.Name.Database, view.Name.Object), ddl.Parse(view.Create, cmp.Or(view.Home, view.Name.Database)).Mentions
 }
 
 // An ObjectOutcome accounts for a view, a trigger, a routine, an event, an empty database, or the accounts.

@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
 )
@@ -51,6 +52,8 @@ type Staged struct {
 	LeftOut []string // sentences about the logs after the point
 	Purpose string   // the title of an undo
 	HasGaps bool     // the logs lack a part of its selection
+
+	AcceptsLosses bool // those of the plan are notes, and do not make the load fail
 }
 
 // An InexactError says that rows of the backup have turned out to be lost or in doubt.
@@ -151,7 +154,7 @@ func (j Staged) writeUnreplayed(ctx context.Context, out *output, entries map[po
 	}
 
 	for i, o := range written.Tables {
-		if unreplayed[i].IsWritten {
+		if unreplayed[i].IsWritten && !j.AcceptsLosses {
 			o.Warnings = append(o.Warnings, "the logs have changes of it that are not replayed, because it is no table of InnoDB; it is as the backup has it")
 		}
 		if o.isCreated && o.Skipped != "" && j.Into != "" { // the steps would overwrite the files of the live table
@@ -189,7 +192,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	add(len(rounded) > 0, "An SQL dump rounds the FLOAT values of %s to six digits. Restored values may be rounded, and a replayed statement that tests one "+
 		"may match other rows.%s A physical backup is exact.", join(rounded),
 		prose.If(j.IsLive() || j.Plan.IsUndo(), " A live value within that rounding stays."))
-	notes = append(notes, j.LeftOut...)
+	notes = slices.Concat(notes, j.Plan.Caveats(), j.LeftOut)
 
 	add(j.IsLive(), "%s", j.Plan.Origin.Describe())
 	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
@@ -245,22 +248,34 @@ func (j Staged) laterObjects() (objects []object, notes []string) {
 		}
 		return nil, notes
 	}
+
+	if j.AcceptsLosses {
+		return withoutSkipped(objectsAtPoint(j.Plan)), j.Plan.Losses()
+	}
 	return objectsAtPoint(j.Plan), nil
+}
+
+func withoutSkipped(objects []object) []object {
+	return lists.Where(objects, func(o object) bool { return o.described == nil || o.described.Skipped == "" })
 }
 
 func objectsAtPoint(plan *pointintime.Plan) (objects []object) {
 	for _, o := range plan.Objects {
 		next := object{ObjectOutcome: ObjectOutcome{Kind: o.Kind, Name: o.Name.String(), Skipped: o.Skipped}, described: o}
 		database := o.Name.Database
-		if err := checkDatabase(database); err != nil {
+		if err := cmp.Or(checkDatabase(database), checkDatabase(o.Home)); err != nil {
 			next.Skipped = err.Error()
 		}
 		if next.Skipped == "" {
 			create := tabledef.CreateDatabase(database, "") + plan.CollationOf(database)
-			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s", create, tabledef.QuoteName(database), o.Script(o.Create))
+			next.script = fmt.Sprintf("%s;\nUSE %s;\n%s%s", create, tabledef.QuoteName(cmp.Or(o.Home, database)), o.Script(o.Create), o.Alterations)
 		}
 		objects = append(objects, next)
 	}
+
+	// The logs can replace a view or a function that an earlier view uses.
+	views := ddl.InOrderOfUse(lists.Where(objects, object.isView), object.uses)
+	objects = append(slices.DeleteFunc(objects, object.isView), views...)
 
 	for _, name := range plan.EmptyDatabases {
 		objects = append(objects, emptyDatabase(name, plan.CollationOf(name)))

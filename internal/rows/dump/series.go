@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
@@ -24,6 +25,8 @@ type Series struct {
 	sandbox   string
 	leftOut   string // see firstLeftOut
 
+	zoneChecks []string // of the first plan that uses the time zone of the source's system
+
 	views   []object
 	missing string // of the first job that is incomplete
 }
@@ -33,14 +36,20 @@ func NewSeries(isSplit bool) *Series {
 	return &Series{isSplit: isSplit, databases: map[string]bool{}}
 }
 
-// Add announces a database, before any is written. The plan is nil unless its tables are staged.
-func (s *Series) Add(database string, source *Source, plan *pointintime.Plan) {
+// Add announces a database, before any is written. The plan is nil unless its tables are staged. For acceptsLosses, see Staged.
+func (s *Series) Add(database string, source *Source, plan *pointintime.Plan, acceptsLosses bool) {
 	s.databases[ddl.NewName(database, "").Database] = true
 	s.sandbox = cmp.Or(s.sandbox, source.sandbox)
 
 	entries, objects := source.Tables, source.objects
 	if plan != nil {
 		entries, objects = nil, objectsAtPoint(plan)
+	}
+	if plan != nil && s.zoneChecks == nil && plan.UsesSystemZone() {
+		s.zoneChecks = plan.Origin.ZoneChecks()
+	}
+	if plan != nil && acceptsLosses {
+		objects = withoutSkipped(objects)
 	}
 	s.leftOut = cmp.Or(s.leftOut, firstLeftOut(entries, objects))
 }
@@ -70,8 +79,13 @@ func (s *Series) isStream() bool { return s != nil && !s.isSplit }
 // WriteStream surrounds the SQL that writeJobs writes to the given output. The end of one database does not pass for the end of all.
 func (s *Series) WriteStream(w io.Writer, writeJobs func(io.Writer) error) error {
 	out := newOutput(w, SQL, sqlout.MySQL)
-	if s.leftOut != "" { // the job of that database would stop only after others are loaded
+
+	// The job of such a database would stop only after others are loaded.
+	if s.leftOut != "" {
 		out.sql("%s%s", s.sandbox, refusalOfLeftOut(sqlout.MySQL, s.leftOut))
+	}
+	if s.zoneChecks != nil {
+		out.sql("%s%s%s;\n", s.sandbox, tabledef.Session, strings.Join(s.zoneChecks, ";\n"))
 	}
 
 	if err := writeJobs(out.script); err != nil {

@@ -68,6 +68,20 @@ func FromSQLDump(ctx context.Context, b *backups.Backup, selection *tables.Selec
 	return s, func() { f.stop() }, nil
 }
 
+// DefineDatabases takes the default collations that the source does not state from SQL with CREATE DATABASE statements.
+func (s *Source) DefineDatabases(r io.Reader) error {
+	defined, err := sqldump.ReadIndex(r)
+	if err != nil {
+		return err
+	} else if defined == nil || len(defined.Collations) == 0 {
+		return errors.New("it has no CREATE DATABASE, which is all that an SQL dump can lack")
+	}
+
+	own := s.collationOf
+	s.collationOf = func(database string) string { return cmp.Or(own(database), defined.Collations[database]) }
+	return nil
+}
+
 // doubts says why rows of any table may be missing or wrong. err has ended the reading.
 func (f *sqlFile) doubts(err error) (doubts []string) {
 	add := func(applies bool, format string, args ...any) {
@@ -135,9 +149,10 @@ func (s *Source) addDumpedTable(f *sqlFile, t *sqldump.Table, continuesInLogs bo
 		case engine != "":
 			described.HasOtherEngine = true
 			described.Fault = "its engine is " + engine + ", so its rows in the dump need not be those of the dump's position"
-		case ddl.NewPhrase(t.Create.Text).Has("WITH", "SYSTEM", "VERSIONING"):
-			described.Fault = "it is system-versioned, and a dump need not have its history"
 		}
+
+		start, isID := ddl.RowStart(t.Create.Text)
+		described.LacksHistory, described.IsVersionedByID = continuesInLogs && start != "" && !t.HasHistory, isID
 		return described
 	}
 	s.Tables = append(s.Tables, e)

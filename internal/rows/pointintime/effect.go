@@ -301,7 +301,7 @@ func appendNew[T comparable](list []T, more ...T) []T {
 // access describes the definition of an object, as the stage creates it.
 func (o *object) access() *ddl.Access {
 	if o.parsed == nil {
-		o.parsed = ddl.ParseAccess(ddl.Unbound(o.Create, "t"), o.Name.Database)
+		o.parsed = ddl.ParseAccess(ddl.Unbound(o.Create, "t"), cmp.Or(o.Home, o.Name.Database))
 	}
 	return o.parsed
 }

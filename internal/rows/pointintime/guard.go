@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 )
 
@@ -79,10 +80,11 @@ func (s *stage) refuseUnknownChildren() {
 		return
 	}
 
+	remedy := prose.Either(s.PutBack == "", replay.UseOtherBackup, "add it to --table and pass its dump too")
 	for _, t := range s.built {
 		parent := t.name().folded()
 		known := lists.Map(s.schema.children[parent], func(k *foreignKey) ddl.Name { return k.child.name().folded() })
 		s.run("SET @found = EXISTS (SELECT 1 FROM %s.tasks WHERE number = %d AND phase = 'insert')", s.work(), s.numberOf(t))
-		s.executeIf("@found AND "+isGoingOn, "SET @lastwrite_refusal = %s", replay.UncoveredChild(parent, known))
+		s.executeIf("@found AND "+isGoingOn, "SET @lastwrite_refusal = %s", replay.UncoveredChild(parent, known, remedy))
 	}
 }

@@ -23,7 +23,7 @@ func (s *schema) divide() (exact, inexact []Name) {
 	}
 
 	isInexact := map[*table]bool{}
-	for _, t := range replayed(s.selected) {
+	for _, t := range s.replayed() {
 		isInexact[t] = whyNotReplayable([]*table{t}) != ""
 	}
 	for _, t := range s.selected {

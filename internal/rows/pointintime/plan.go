@@ -11,7 +11,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lastwrite/lastwrite/internal/logs"
@@ -63,8 +65,11 @@ type BackupTable struct {
 	HasOtherEngine bool
 	// HasZoneColumns means that a stored generated column may depend on the time zone.
 	HasZoneColumns bool
-	Fault          string                      // why its rows cannot be read exactly, as a clause; "" if they can
-	Fits           func(*rowlog.TableMap) bool // nil if the types of its columns are not known
+	// LacksHistory and IsVersionedByID are about a system-versioned table in an SQL dump.
+	LacksHistory, IsVersionedByID bool
+
+	Fault string                      // why its rows cannot be read exactly, as a clause; "" if they can
+	Fits  func(*rowlog.TableMap) bool // nil if the types of its columns are not known
 }
 
 // An Object is a view, a trigger, a routine or an event.
@@ -76,6 +81,9 @@ type Object struct {
 	// Script returns the SQL that runs a statement like Create in the current database, under the settings that the object had.
 	Script  func(create string) string
 	Skipped string // why it cannot be created
+
+	Home        string // the database of the unqualified names in a view, "" for its own
+	Alterations string // the SQL of the logged statements that follow its creation
 }
 
 // A Plan has the selected tables as of a point.
@@ -141,7 +149,7 @@ func Trace(ctx context.Context, backup *Backup, replay *logs.Replay, selection *
 	}
 
 	slices.SortStableFunc(s.selected, func(a, b *table) int { return cmp.Compare(a.number, b.number) })
-	plan := t.plan(replayed(s.selected), replay)
+	plan := t.plan(s.replayed(), replay)
 	plan.unreplayed = lists.Where(s.selected, func(t *table) bool { return !slices.Contains(plan.tables, t) })
 	plan.Objects = s.selectedObjects()
 	plan.EmptyDatabases = s.emptyDatabases(plan.Objects)
@@ -167,15 +175,21 @@ func (t *tracer) plan(built []*table, replay *logs.Replay) *Plan {
 	return &Plan{Point: t.end, Time: t.endTime, HasOtherServers: t.hasOtherServers, Foreign: t.foreign, tables: built, replay: replay, schema: t.schema}
 }
 
+// Unseen returns what statements have written or called in a foreign database, under the names from before the logs.
+func (p *Plan) Unseen(database string) []Name {
+	return lists.Where(slices.Collect(maps.Keys(p.schema.unseen)), func(n Name) bool { return strings.EqualFold(n.Database, database) })
+}
+
 // Tables returns the names of the tables at the point.
 func (p *Plan) Tables() []Name { return lists.Map(p.tables, func(t *table) Name { return t.name() }) }
 
-// replayed leaves out the tables of other engines that the backup has under their definition at the point, unless no other is selected.
+// replayed leaves out the tables of other engines that the backup has under their definition at the point, unless only they were named.
 // One of them would otherwise keep an entire database from being restored.
-func replayed(selected []*table) []*table {
-	rest := lists.Where(selected, func(t *table) bool { return t.origin == nil || !t.origin.HasOtherEngine || len(t.changes) > 0 })
-	if len(rest) == 0 {
-		return slices.Clone(selected)
+func (s *schema) replayed() []*table {
+	rest := lists.Where(s.selected, func(t *table) bool { return t.origin == nil || !t.origin.HasOtherEngine || len(t.changes) > 0 })
+	isNamed := func(t *table) bool { return !s.selection.HasDatabase(t.database.name) }
+	if len(rest) == 0 && slices.ContainsFunc(s.selected, isNamed) {
+		return slices.Clone(s.selected)
 	}
 	return rest
 }
@@ -235,7 +249,7 @@ func (s *schema) whyInexact() (reasons []string) {
 			reasons = append(reasons, gone.text)
 		}
 	}
-	for _, t := range replayed(s.selected) {
+	for _, t := range s.replayed() {
 		if why := whyNotReplayable([]*table{t}); why != "" {
 			reasons = append(reasons, fmt.Sprintf("%s: %s", t.name(), why))
 		}

@@ -28,7 +28,8 @@ type schema struct {
 	effects     map[string]*effect
 	occurrences []occurrence
 	drops       dropTracker
-	foreign     []string // the databases outside of the backup in which statements ran
+	foreign     []string      // the databases outside of the backup in which statements ran
+	unseen      map[Name]bool // what they have written or called there
 
 	mistake *mistakeTracer // nil unless transactions are undone
 
@@ -45,11 +46,12 @@ type schema struct {
 	isChanged   bool       // whyInexact may have another result
 	undescribed []ddl.Name // parents whose own foreign keys are not known
 
-	count       int // numbers the tables, databases and changes
-	version     int // counts the schema changes, from 1
-	allBrokenAt int // the version in which breakAll last ran
-	event       int // counts the events, from 1
-	groups      int // counts the groups, from 1
+	count       int    // numbers the tables, databases and changes
+	version     int    // counts the schema changes, from 1
+	allBrokenAt int    // the version in which breakAll last ran
+	event       int    // counts the events, from 1
+	groups      int    // counts the groups, from 1
+	earliest    uint32 // the least time of the events
 	group       logs.EventGroup
 	format      rowlog.Format
 	uncommitted map[logs.Offset]bool // groups, by their start
@@ -60,10 +62,11 @@ type schema struct {
 type database struct {
 	number    int
 	name      string
-	collation string // in the backup
+	collation string // in the backup, or else assumed
 	changes   []*change
 	// hasCollation is false if neither the backup nor the logs show its default collation.
 	hasCollation bool
+	isAltered    bool // the logs have changed that default
 	isInBackup   bool
 	isLogged     bool // its first change creates it
 	exists       bool // false if that is not known
@@ -98,6 +101,8 @@ type table struct {
 	counter      string   // its AUTO_INCREMENT column, "" if it has never had one
 	laterCounter uint64   // the number after those in the logs after the point
 	features     []string // the keywords in its definitions that decide how it is copied
+
+	assumedCollation string // that it took from its database, "" if it took none or a known one
 
 	template *table // that CREATE TABLE ... LIKE has copied
 
@@ -141,7 +146,7 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 		backup: backup, selection: selection, version: 1, groups: 1, isChanged: true, databases: map[string]*database{}, tables: map[ddl.Name][]*table{},
 		original: map[Name]*table{}, children: map[ddl.Name][]*foreignKey{}, named: map[ddl.Name][]*object{},
 		absent: map[Name]*table{}, temporary: map[ddl.Name]bool{}, effects: map[string]*effect{}, drops: dropTracker{},
-		uncommitted: map[logs.Offset]bool{}, savepoints: map[logs.Offset]bool{}, dumped: map[int]bool{},
+		uncommitted: map[logs.Offset]bool{}, savepoints: map[logs.Offset]bool{}, dumped: map[int]bool{}, unseen: map[Name]bool{},
 	}
 	for _, stored := range backup.Tables {
 		t := s.newTable(stored.Name)
@@ -171,6 +176,7 @@ func newSchema(backup *Backup, selection *tables.Selection) *schema {
 	for _, o := range backup.Objects {
 		s.addObject(o)
 	}
+	s.assumeCollations()
 	return s
 }
 

@@ -183,6 +183,10 @@ func (p *Plan) Check(to Destination) error {
 		if to.IsLive() && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
 			return fmt.Errorf("%s is or uses a sequence, which %s does not support; make a copy with --into", t.name(), to.Flag())
 		}
+		if to.IsLive() && t.assumedCollation != "" {
+			return fmt.Errorf("%s took the collation of its database, which %s has to know; add --definition with a file that has its CREATE DATABASE",
+				t.name(), to.Flag())
+		}
 		for _, c := range append([]*change{{to: t.first}}, t.changes...) {
 			_, isPlainTable := sqltext.Identifier(c.to.table)
 			if _, isPlain := sqltext.Identifier(cmp.Or(into, c.to.database.name)); !isPlain || !isPlainTable {
@@ -247,11 +251,13 @@ func (s *stage) build(ctx context.Context, from Source) error {
 			if part != Constraints || len(t.origin.Statements) > 1 {
 				s.run("\nUSE %s", s.nameOf(t.first.database))
 			}
-			if err := from.Load(t.origin.Name, part, func(text string) string { return s.relocate(t, text) }); err != nil {
+			relocate := func(text string) string { return s.relocate(t, text) }
+			if err := s.beforeLogs(t, func() error { return from.Load(t.origin.Name, part, relocate) }); err != nil {
 				return err
 			}
 		}
 	}
+	s.allowVersionedChanges()
 	if err := s.replayChanges(ctx); err != nil {
 		return err
 	}

@@ -132,7 +132,7 @@ func (s *schema) changeDatabase(l *logged) {
 		d = &database{number: s.count, name: name, hasCollation: l.unsafe == "", isLogged: l.unsafe == "", exists: true}
 		s.databases[name] = d
 	case p.OnTables.Has(ddl.Altered) && (ddl.Collation(l.text) != "" || ddl.NewPhrase(l.text).Has("DEFAULT")):
-		d.hasCollation = l.unsafe == ""
+		d.hasCollation, d.isAltered = l.unsafe == "", true
 	default:
 		d.exists = d.exists || p.OnTables.Has(ddl.Created)
 		return
@@ -251,10 +251,10 @@ func (s *schema) create(l *logged) {
 		t.counter, t.features = template.counter, slices.Clone(template.features)
 		t.hasDefaultEngine, t.hasVolatileDefault = template.hasDefaultEngine, template.hasVolatileDefault
 		t.hasLoggedGeneration, t.mentionsTimestamps = template.hasZoneColumns(), template.mentionsTimestamps
-		t.columns, t.template = template.columns, template
+		t.columns, t.template, t.assumedCollation = template.columns, template, template.assumedCollation
 		t.isSequence = template.isSequence
 	case p.Kind == "TABLE" && !t.database.hasCollation && ddl.Collation(l.text) == "":
-		s.breakDefinition(t, "the backup does not state the collation of its database, which it took")
+		s.takeUnstatedCollation(t)
 	}
 }
 

@@ -89,7 +89,7 @@ func (t *tracer) EndGroup(g *logs.EventGroup) {
 
 func (t *tracer) noteIfExact() {
 	if t.isChanged {
-		t.isExact = (t.mistake != nil || t.unmatched() == nil) && (!t.hasFaults || whyNotReplayable(replayed(t.selected)) == "")
+		t.isExact = (t.mistake != nil || t.unmatched() == nil) && (!t.hasFaults || whyNotReplayable(t.replayed()) == "")
 		t.isChanged = false
 	}
 	if t.isExact {
@@ -105,6 +105,9 @@ const threadSpecific = 0x4
 func (t *tracer) Event(e *binlog.Event, g *logs.EventGroup) error {
 	t.event++
 	t.group = *g
+	if e.Time > 0 {
+		t.earliest = min(cmp.Or(t.earliest, e.Time), e.Time)
+	}
 	if t.mistake != nil && t.mistake.isSelected[g.Start] {
 		t.mistake.seconds[e.Time] = true
 	}
@@ -151,6 +154,7 @@ func (t *tracer) rows(e *binlog.Event, m *tableMap) {
 	if !changed.fits(m.TableMap) || len(m.Columns) < len(changed.columns) {
 		t.breakDefinition(changed, "a schema change of it is not in the logs: its row events have other columns")
 	}
+	t.checkVersionedRows(changed, rows.Operation)
 	t.noteChangedRows(changed)
 	t.noteWritten(changed, nil)
 	t.noteUpdatedColumns(changed, m, &rows)

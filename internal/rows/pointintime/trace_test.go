@@ -223,7 +223,7 @@ func TestObjectsAreThoseOfThePoint(t *testing.T) {
 	for _, o := range tr.selectedObjects() {
 		found = append(found, fmt.Sprint(o.Name.Object, " ", o.Skipped != "", " ", strings.Contains(o.Create, "ON `basket`")))
 	}
-	assert.Equal(t, []string{"pay false false", "h false true", "v true false"}, found)
+	assert.Equal(t, []string{"pay false false", "h false true", "v false false"}, found)
 }
 
 func FuzzTrace(f *testing.F) {

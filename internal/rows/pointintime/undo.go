@@ -158,6 +158,7 @@ func (m *mistakeTracer) has(t *table) bool {
 func (s *schema) noteWritten(t, origin *table) {
 	t.isWritten = true
 	s.noteAhead(t)
+	s.checkVersionedWrite(t)
 	m, isSelected := s.inMistake()
 	if m != nil && origin != nil {
 		m.cascaded[s.groups] = appendNew(m.cascaded[s.groups], t)

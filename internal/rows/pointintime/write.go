@@ -51,7 +51,7 @@ func (s *schema) followWrites(l *logged) *effect {
 
 	a := ddl.ParseAccess(l.text, l.Database)
 	e := s.effectOf(l.text, l.Database, a)
-	flaw := cmp.Or(l.unsafe, e.flaw, s.whyNotRepeatable(l, a))
+	flaw := cmp.Or(l.unsafe, e.flaw, s.whyNotRepeatable(l, a), e.whyNeedsHistory(l.text))
 	if l.charset != sqltext.Unicode && slices.ContainsFunc(slices.Concat(a.Tables, a.Calls), hasNonASCII) {
 		s.breakNonASCII()
 		flaw = otherCharset
@@ -118,6 +118,10 @@ func (s *schema) runUnseen(name Name, l *logged) {
 	case tables.IsSystemDatabase(d.name), l.isThreadSpecific && s.temporary[name.folded()]:
 	case !d.isInBackup && !d.isLogged:
 		s.foreign = appendNew(s.foreign, d.name)
+		if t := s.exactly(name); t != nil { // its triggers have followed a rename
+			name = t.first.name()
+		}
+		s.unseen[name] = true
 	default:
 		s.breakAll("it may have been changed by " + name.String() + ", whose definition or triggers " + s.backup.Name + " lacks, in " + withoutRows)
 	}

@@ -27,23 +27,26 @@ func numberList(numbers []int) string {
 	return strings.ReplaceAll(strings.Trim(fmt.Sprint(numbers), "[]"), " ", ", ")
 }
 
+// UseOtherBackup is the usual remedy for a child table that the SQL does not cover.
+const UseOtherBackup = "use a backup with that table"
+
 // UncoveredChild returns a query for the message about a live table that loses rows or references when a row of parent is
 // deleted, and that is not among the covered ones. Its value is NULL if there is none.
-func UncoveredChild(parent ddl.Name, covered []ddl.Name) string {
-	return uncoveredChild("deletes", "delete_rule IN ('CASCADE', 'SET NULL')", parent, covered)
+func UncoveredChild(parent ddl.Name, covered []ddl.Name, remedy string) string {
+	return uncoveredChild("deletes", "delete_rule IN ('CASCADE', 'SET NULL')", remedy, parent, covered)
 }
 
-func uncoveredChild(changes, condition string, parent ddl.Name, covered []ddl.Name) string {
+func uncoveredChild(changes, condition, remedy string, parent ddl.Name, covered []ddl.Name) string {
 	return fmt.Sprintf("(SELECT CONCAT('%s cascade into ', CONVERT(MIN(CONCAT(constraint_schema, '.', table_name)) USING utf8mb4),\n"+
-		"  '; use a backup with that table or first %s')\n"+
+		"  '; %s or first %s')\n"+
 		"  FROM information_schema.referential_constraints r WHERE %s AND %s\n  AND %s = %s\n  AND %s NOT IN (%s))",
-		changes, IgnoreChildren, checksChildren, condition,
+		changes, remedy, IgnoreChildren, checksChildren, condition,
 		foldedName("unique_constraint_schema", "referenced_table_name"), quoteText(parent.String()), foldedName("constraint_schema", "table_name"), nameList(covered))
 }
 
 // RequireNoCascade stops the script if the deletes that it reverses may have cascaded into a table that it does not restore.
 func (s *SQL) RequireNoCascade(parent ddl.Name, covered []ddl.Name) {
-	s.stopWith(UncoveredChild(parent, covered))
+	s.stopWith(UncoveredChild(parent, covered, UseOtherBackup))
 }
 
 // RequireNoNulledChild is RequireNoCascade for updates of some columns, from 1. Their reversal repeats a CASCADE, but cannot undo a SET NULL.
@@ -52,7 +55,7 @@ func (s *SQL) RequireNoNulledChild(parent ddl.Name, updated []int, covered []ddl
 		"  ON CAST(LOWER(c.column_name) AS BINARY) = CAST(LOWER(k.referenced_column_name) AS BINARY) WHERE %s = %s AND %s = %[2]s\n"+
 		"  AND CAST(k.constraint_name AS BINARY) = CAST(r.constraint_name AS BINARY) AND c.ordinal_position IN (%[4]s))",
 		foldedName("c.table_schema", "c.table_name"), quoteText(parent.String()), foldedName("k.referenced_table_schema", "k.referenced_table_name"), numberList(updated))
-	s.stopWith(uncoveredChild("updates", refersToUpdated, parent, covered))
+	s.stopWith(uncoveredChild("updates", refersToUpdated, UseOtherBackup, parent, covered))
 }
 
 // RequireKeyOutside stops the script if a table has a primary key, and that has only some columns, from 1.

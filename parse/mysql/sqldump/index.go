@@ -26,6 +26,7 @@ type Table struct {
 	Constraints []Statement // add foreign keys, and need the keys of all tables
 
 	Rows, Bytes int64
+	HasHistory  bool // its rows come with their periods of system time
 	IsRewritten bool // another statement than INSERT changes it after its rows
 
 	batches []batch
@@ -71,6 +72,7 @@ func (x *Index) add(s *Statement) {
 	if s.Rows > 0 {
 		if t := x.tables[s.Table]; t != nil { // Summary.UndefinedLine reports the others
 			t.addRows(s)
+			t.HasHistory = s.Session.insertsHistory == "1"
 		}
 		return
 	}

@@ -34,6 +34,7 @@ type dumpOptions struct {
 	KeyFile     string
 	List        bool
 	Replace     bool
+	OrEarlier   bool
 	Accounts    bool
 	Unrecovered bool
 
@@ -85,6 +86,7 @@ and the SQL ends with an error. mysql and sys are dumped only with --table.`,
 	cmd.Flags().StringVar(&o.Node, "choose", "", "dump the backup with this `NAME` (default: the newest good one)")
 	cmd.Flags().StringArrayVar(&o.Tables, "table", nil, "dump only this `DB.TABLE`; * and ? are wildcards (repeatable)")
 	o.AddUntilFlag(cmd.Flags())
+	cmd.Flags().BoolVar(&o.OrEarlier, "or-earlier", false, "stop each dumped database where its replay has to end")
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
 	cmd.Flags().BoolVar(&o.Replace, "replace", false, "give the live tables these rows, and save theirs beside them")
 	cmd.Flags().StringVar(&o.PutBack, "put-back", "", "`ROWS` for the live tables: count (none), missing, or all")
@@ -117,6 +119,10 @@ func dumpTables(ctx context.Context, env invocation.Env, args []string, o *dumpO
 	if err != nil {
 		return err
 	}
+	if o.OrEarlier {
+		return dumpEachDatabase(ctx, env, args, o, invocation.Usage("--or-earlier is for the SQL dumps of single databases; select them with --table 'NAME.*'"))
+	}
+
 	in := &dumpInput{env: env, options: o, keys: keys}
 	defer func() {
 		if in.analysis != nil {
@@ -128,7 +134,15 @@ func dumpTables(ctx context.Context, env invocation.Env, args []string, o *dumpO
 	source, plan, err := in.prepareWithPages(ctx, args)
 	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided {
 		return dumpEachDatabase(ctx, env, args, o, err)
-	} else if err != nil {
+	}
+
+	if in.mayNeedOtherDumps(plan, err) {
+		if result := dumpEachDatabase(ctx, env, args, o, errNoJob); !errors.Is(result, errNoJob) {
+			in.analysis = nil // that run has logged the same problems
+			return result
+		}
+	}
+	if err != nil {
 		return err
 	}
 

@@ -1,14 +1,12 @@
 package rows
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
@@ -20,24 +18,28 @@ import (
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 )
 
-// A databaseDump is one database of a run that takes each from its own SQL dump.
-type databaseDump struct {
-	*dumpInput
-	name   string
-	source *dump.Source
-	plan   *pointintime.Plan
+// errNoJob stands for a refusal where the caller has another result to go on with.
+var errNoJob = errors.New("the paths have no dumps of single databases")
+
+// mayNeedOtherDumps reports whether the dumps of other databases could lift the refusal of a replay, or show writes that its plan lacks.
+func (in *dumpInput) mayNeedOtherDumps(plan *pointintime.Plan, err error) bool {
+	if in.choice.Dump == nil || in.choice.Dump.IsOfWholeServer() || in.choice.Point == nil || in.choice.Shortfall != "" {
+		return false
+	}
+
+	refusal, isRefusal := errors.AsType[*pointintime.Refusal](err)
+	return isRefusal && !refusal.IsUnknownTable || err == nil && len(plan.Foreign) > 0
 }
 
 // dumpEachDatabase follows a refusal to take all tables from one backup. It returns that refusal unless each database has its own dump.
 func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o *dumpOptions, refusal error) error {
-	// A change of live rows is one transaction, and --into is one database.
-	if o.destination().IsLive() || o.Into != "" || o.Node != "" || slices.Contains(args, "-") {
+	if o.Node != "" && !o.OrEarlier || slices.Contains(args, "-") {
 		return refusal
 	}
 
-	var each choice.Databases
+	each := choice.Databases{IsForRestore: o.OrEarlier} // restore has forecast the result of that flag
 	search := o.InputOptions
-	search.Chooser = each.Choose
+	search.Chooser, search.Names = each.Choose, []string{o.Node}
 	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &search)
 	if _, isUndecided := errors.AsType[*invocation.UndecidedError](err); isUndecided { // about the point
 		return err
@@ -47,74 +49,75 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 	defer a.Close()
 
 	patterns := patternsOfParts(each.Parts, o.Tables)
-	if patterns == nil {
+	if patterns == nil || o.Into != "" && len(patterns) > 1 { // --into is one database
 		return refusal
 	}
 	defer a.LogProblems(env)
 
-	// Nothing is written until every database is known to reach the point.
-	var all []databaseDump
-	for _, part := range lists.Where(each.Parts, func(p choice.Database) bool { return len(patterns[p.Name]) > 0 }) {
-		if part.Undecided != nil && len(patterns) == 1 && len(o.Tables) > 0 { // that refusal has its choices
+	selected := lists.Where(each.Parts, func(p choice.Database) bool { return len(patterns[p.Name]) > 0 })
+	for _, part := range selected {
+		if part.Undecided != nil && len(patterns) == 1 && len(o.Tables) > 0 && !o.OrEarlier { // that refusal has its choices
 			return refusal
 		} else if part.Undecided != nil {
 			return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w\nto go on, select databases with --table 'NAME.*'", part.Name, part.Undecided)}
 		}
+	}
 
-		if part.IsDropped && len(o.Tables) == 0 {
-			invocation.Printer{Writer: env.Stderr}.Line("The database %s is dropped before the point, and is left out.", part.Name)
+	job := newDumpJob(env, args, each.Parts)
+	defer job.close()
+	if o.destination().IsLive() {
+		d, err := job.prepareLive(ctx, selected, *o)
+		if err != nil {
+			return err
+		}
+		return d.writeAlone(ctx)
+	}
+
+	// Nothing is written until every database is known to reach its point.
+	all, err := job.prepareEach(ctx, selected, patterns, o)
+	if err != nil {
+		return err
+	} else if errors.Is(refusal, errNoJob) && len(all) == 1 { // the output has the form of one dump
+		return all[0].writeAlone(ctx)
+	}
+	return writeDatabases(ctx, env, all, o)
+}
+
+// prepareEach leaves out the databases that do not exist at their point.
+func (j *dumpJob) prepareEach(ctx context.Context, selected []choice.Database, patterns map[string][]string, o *dumpOptions) (all []databaseDump, _ error) {
+	p := invocation.Printer{Writer: j.env.Stderr}
+	for _, part := range selected {
+		isDropped := part.IsDropped && (part.Shortfall == "" || !o.OrEarlier)
+		if isDropped && len(o.Tables) == 0 {
+			p.Line("The database %s is dropped before the point, and is left out.", part.Name)
 			continue
 		}
 
 		options := *o
 		options.Tables = patterns[part.Name]
-		options.mayBeEmpty = len(o.Tables) == 0
-		options.otherPatterns = func() []string { return patternsBeside(part.Name, each.Parts, patterns) }
-		d := databaseDump{dumpInput: &dumpInput{env: env, options: &options, choice: part.Tables}, name: part.Name}
-		defer d.close()
-
-		if d.source, d.plan, err = d.prepare(ctx, args, nil); err != nil {
-			return err
+		options.mayBeEmpty = !isDropped && slices.Equal(options.Tables, []string{tables.Pattern(part.Name + ".*")})
+		options.otherPatterns = func() []string { return patternsBeside(part.Name, j.parts, patterns) }
+		d, err := j.prepare(ctx, part, options)
+		if err != nil {
+			return nil, err
 		}
-		all = append(all, d)
-	}
-	return writeDatabases(ctx, env, all, o)
-}
 
-// RefusedReplays returns the databases that dump would refuse to take to their point, each with the first reason.
-func RefusedReplays(ctx context.Context, env invocation.Env, parts []choice.Database, args []string, o invocation.InputOptions) map[string]string {
-	o.Until = cmp.Or(o.Until, "end")
-	replayed := lists.Where(parts, func(p choice.Database) bool {
-		return p.Point != nil && p.Undecided == nil && p.Shortfall == "" && !p.IsDropped
-	})
-
-	// The databases of one dump are replayed together, and can then pass where one alone would not.
-	isOfOneDump := len(replayed) > 1 && !slices.ContainsFunc(replayed, func(p choice.Database) bool { return p.Dump != replayed[0].Dump })
-	if isOfOneDump && whyNotReplayed(ctx, env, replayed, args, o) == "" {
-		return nil
-	}
-
-	reasons := map[string]string{}
-	for _, part := range replayed {
-		if reason := whyNotReplayed(ctx, env, []choice.Database{part}, args, o); reason != "" {
-			reasons[part.Name] = reason
+		if d.earlier != nil {
+			para(p, 0, "WARNING: %s reaches only %s; its later changes are lost: %s", part.Name, d.earlier, d.obstacle)
+		}
+		if d.source != nil {
+			all = append(all, d)
 		}
 	}
-	return reasons
+	return all, nil
 }
 
-// whyNotReplayed plans the dump of some databases from one source, and writes nothing.
-func whyNotReplayed(ctx context.Context, env invocation.Env, parts []choice.Database, args []string, o invocation.InputOptions) string {
-	options := dumpOptions{InputOptions: o, Format: string(dump.SQL), mayBeEmpty: true}
-	options.Tables = lists.Map(parts, func(p choice.Database) string { return tables.Pattern(p.Name + ".*") })
-	in := dumpInput{env: env, options: &options, choice: parts[0].Tables}
-	defer in.close()
-
-	if _, _, err := in.prepare(ctx, args, nil); err != nil {
-		reason, _, _ := strings.Cut(err.Error(), "\n")
-		return reason
+func (d databaseDump) writeAlone(ctx context.Context) error {
+	isComplete, err := d.writeOrList(ctx, d.source, d.plan)
+	if err == nil && !isComplete {
+		return &invocation.Exit{Status: invocation.ExitFindings, Err: nil}
 	}
-	return ""
+	return err
 }
 
 // patternsOfParts returns the selection in each database. It is nil if there are no parts, or if a pattern of the user fits none.
@@ -167,7 +170,7 @@ func writeDatabases(ctx context.Context, env invocation.Env, all []databaseDump,
 	series := dump.NewSeries(o.Out != "")
 	for _, d := range all {
 		d.series = series
-		series.Add(d.name, d.source, d.plan)
+		series.Add(d.name, d.source, d.plan, o.OrEarlier)
 	}
 
 	isComplete := true

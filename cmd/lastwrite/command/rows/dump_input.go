@@ -41,7 +41,8 @@ type dumpInput struct {
 	node      *analyze.Node
 	choice    choice.Tables
 	series    *dump.Series      // nil unless each database has its own dump
-	joined    []*backups.Backup // the dumps from which an undo takes the children of choice.Dump
+	opened    *dump.Source      // of choice.Dump, if the caller has opened that
+	joined    []*backups.Backup // the dumps from which the stage takes other tables than those of choice.Dump
 	closers   []func()
 }
 

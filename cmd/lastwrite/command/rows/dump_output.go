@@ -35,7 +35,7 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 	in.expectTables(ctx)
 	var w dumpWriter = job
 	if plan != nil {
-		staged := dump.Staged{Job: job, Plan: plan, Destination: o.destination()}
+		staged := dump.Staged{Job: job, Plan: plan, Destination: o.destination(), AcceptsLosses: o.OrEarlier}
 		if staged.LeftOut, err = in.leftOut(ctx, plan); err != nil {
 			return false, err
 		}

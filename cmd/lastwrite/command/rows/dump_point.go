@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -36,6 +37,8 @@ func (o *dumpOptions) checkStaged() error {
 	}
 
 	switch {
+	case o.OrEarlier && (o.Until == "" || o.Into != "" || o.Replace):
+		return invocation.Usage("--or-earlier needs --until, and cannot be combined with --into or --replace")
 	case !o.isStaged():
 		return nil
 	case o.List || o.Format != string(dump.SQL):
@@ -57,15 +60,40 @@ func (o *dumpOptions) checkStaged() error {
 func (in *dumpInput) openSQLDump(ctx context.Context) (*dump.Source, error) {
 	o := in.options
 	b := in.choice.Dump
-	if o.Format != string(dump.SQL) || o.Definition != "" || o.Accounts {
+	takesDefinition := o.isStaged() || o.OrEarlier
+	if o.Format != string(dump.SQL) || o.Definition != "" && !takesDefinition || o.Accounts {
 		return nil, invocation.Usage("%s is an SQL dump; --format, --definition and --accounts need a data directory or a physical backup", b.Path)
 	}
-	source, closeFile, err := dump.FromSQLDump(ctx, b, in.selection, o.Until != "")
-	if err != nil {
-		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w", b.Path, err)}
+
+	if in.opened == nil {
+		source, closeFile, err := dump.FromSQLDump(ctx, b, in.selection, o.Until != "")
+		if err != nil {
+			return nil, unreadableDump(b, err)
+		}
+		in.opened, in.closers = source, append(in.closers, closeFile)
 	}
-	in.closers = append(in.closers, closeFile)
-	return source, nil
+	return in.opened, defineDatabases(in.opened, o.Definition)
+}
+
+func unreadableDump(b *backups.Backup, err error) error {
+	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: fmt.Errorf("%s: %w", b.Path, err)}
+}
+
+func defineDatabases(source *dump.Source, file string) error {
+	if file == "" {
+		return nil
+	}
+
+	f, err := os.Open(file)
+	if err != nil {
+		return &invocation.Exit{Status: invocation.ExitUsage, Err: err}
+	}
+	defer f.Close()
+
+	if err := source.DefineDatabases(f); err != nil {
+		return invocation.Usage("--definition %s: %w", file, err)
+	}
+	return nil
 }
 
 // trace follows the selected tables from the source to the point of --until.
@@ -201,8 +229,18 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 	if r.IsReachable && p != nil {
 		lines = append(lines, in.wholeRestore(paths))
 	}
-	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errors.New(strings.Join(lines, "\n"))}
+	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: &advisedRefusal{r, lines}}
 }
+
+// An advisedRefusal has the lines that the user sees: the reasons, and the other ways.
+type advisedRefusal struct {
+	refusal *pointintime.Refusal
+	lines   []string
+}
+
+func (e *advisedRefusal) Error() string { return strings.Join(e.lines, "\n") }
+
+func (e *advisedRefusal) Unwrap() error { return e.refusal }
 
 // patternsOfRest returns a selection without the tables that a refusal is about. It is nil if no patterns can express that.
 func (o *dumpOptions) patternsOfRest(r *pointintime.Refusal) (patterns []string) {

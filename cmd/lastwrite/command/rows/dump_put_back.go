@@ -74,6 +74,10 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 		advice = "\n" + offerPutBack(chosen.Point, which, input, o.Tables) + hint
 	case isUndecided && len(o.Tables) == 0:
 		advice = "\nto put back the rows of a backup instead, run undo again with --table 'DB.*'"
+	case isUndecided && hint == "": // the time chooses a dump for each database
+		advice = "\nto count the rows that the last backups before that time have and the live tables lack:\n" +
+			countCommand(input+recovery.Line(" --until %s --or-earlier", search.Until), o.Tables, false) +
+			"\nunless each database has its own dump, name one with --choose BACKUP instead of these two flags"
 	case isUndecided:
 		advice = "\nto count the rows that a backup from before the mistake has and the live tables lack:\n" +
 			countCommand(input+" --choose BACKUP", o.Tables, false)

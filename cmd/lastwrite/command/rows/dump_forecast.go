@@ -1,0 +1,67 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/rows/dump"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/internal/rows/tables"
+)
+
+// A Replay is what dump --or-earlier makes of one database. With the zero value, it reaches its point, and needs no such flag.
+type Replay struct {
+	Failure error // nothing of the database can be written
+
+	Obstacle string         // why it does not reach the point
+	Earlier  *backups.Point // that it reaches instead; nil without an obstacle
+	Losses   []string       // the tables that stay as the dump has them, and the objects that are left out
+
+	Caveats        []string
+	HasEvents      bool
+	UsesSystemZone bool
+}
+
+// IsWhole reports whether all of the database reaches the point.
+func (r Replay) IsWhole() bool { return r.Failure == nil && r.Obstacle == "" && len(r.Losses) == 0 }
+
+// ForecastReplays plans the dump of each database that follows logs, and writes nothing. It reads the definitions of each dump once,
+// and the logs at least once for each database.
+func ForecastReplays(ctx context.Context, env invocation.Env, parts []choice.Database, paths []string, o invocation.InputOptions) map[string]Replay {
+	o.Until = cmp.Or(o.Until, "end")
+	job := newDumpJob(env, paths, parts)
+	defer job.close()
+
+	replays := map[string]Replay{}
+	for _, part := range parts {
+		if part.Point == nil || part.Undecided != nil || part.IsDropped && part.Shortfall == "" {
+			continue
+		}
+
+		options := dumpOptions{InputOptions: o, Format: string(dump.SQL), OrEarlier: true, mayBeEmpty: true}
+		options.Tables = []string{tables.Pattern(part.Name + ".*")}
+		d, err := job.prepare(ctx, part, options)
+		replays[part.Name] = d.forecast(ctx, err)
+	}
+	return replays
+}
+
+func (d databaseDump) forecast(ctx context.Context, failure error) Replay {
+	r := Replay{Failure: failure, Obstacle: d.obstacle, Earlier: d.earlier}
+	if failure != nil || d.plan == nil {
+		return r
+	}
+
+	// The later logs show whether a dump may have read a table of another engine after the point.
+	if len(d.plan.Unreplayed()) > 0 {
+		_, r.Failure = d.leftOut(ctx, d.plan)
+	}
+
+	r.Losses, r.Caveats, r.UsesSystemZone = d.plan.Losses(), d.plan.Caveats(), d.plan.UsesSystemZone()
+	r.HasEvents = slices.ContainsFunc(d.plan.Objects, func(o *pointintime.Object) bool { return o.Kind == "event" })
+	return r
+}
