@@ -70,7 +70,7 @@ func TestAnUndoNamesChildrenWhoseDumpDoesNotFit(t *testing.T) {
 	for cause, between := range map[string]string{
 		"together with a table of an earlier dump": "DELETE FROM club.members WHERE id = 1",
 		"read a table of a later dump":             "SET binlog_format = STATEMENT; UPDATE dues.fees SET cents = (SELECT SUM(visits) FROM club.members)",
-		"the schema was changed":                   "TRUNCATE mail.letters",
+		"the schema was changed":                   "ALTER TABLE club.members ADD INDEX (visits)",
 	} {
 		s := newSite(t, realserver.Options{Binlog: true})
 		s.sql(clubs)

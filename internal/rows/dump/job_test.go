@@ -57,7 +57,8 @@ func TestTheRestoreOfEachDatabaseGivesTheSource(t *testing.T) {
 		s.folder = t.TempDir()
 		s.sql("RESET MASTER; SET GLOBAL binlog_format = " + format)
 		s.shell(".", "mariadb --comments < testdata/job_before.sql")
-		s.dumpByName("INSERT INTO people.users (name) VALUES ('late'); UPDATE store.orders SET cents = 1 WHERE id = 0", names[:3]...)
+		s.dumpByName(`INSERT INTO people.users (name) VALUES ('late'); UPDATE store.orders SET cents = 1 WHERE id = 0;
+			CREATE OR REPLACE TABLE people.report (n INT); INSERT INTO people.report VALUES (1)`, names[:3]...)
 		s.shell(".", "mariadb --comments --default-character-set=utf8mb4 < testdata/job_after.sql")
 
 		want := state()

@@ -1,6 +1,11 @@
 package pointintime
 
-import "slices"
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+)
 
 // The tables of a stage can come from several dumps, each with its own position. The replay then starts at the earliest one.
 // Until it reaches the position of another dump, the tables of that dump are ahead: they have those changes already.
@@ -9,6 +14,8 @@ import "slices"
 type writesOfEvent struct {
 	ahead     []*table
 	hasOthers bool
+
+	isDefinitionBehind bool // it is a schema change that no dump has yet
 }
 
 func (s *schema) isAhead(t *table) bool {
@@ -30,6 +37,32 @@ func (s *schema) noteAhead(t *table) {
 	}
 }
 
+// noteDefinitionBehind precedes a schema change. It can be applied as usual if it concerns nothing of a later dump.
+func (s *schema) noteDefinitionBehind(p *ddl.Statement) {
+	if !s.isCatchingUp() || p.Kind == "" || len(p.Places) == 0 {
+		return
+	}
+
+	hasChildAhead := func(place ddl.Place) bool { // that has followed a rename already
+		return slices.ContainsFunc(s.children[place.Name()], func(k *foreignKey) bool { return s.isAhead(k.child) })
+	}
+	mayBeAhead := func(place ddl.Place) bool { return s.mayBeAhead(place.Database) || hasChildAhead(place) }
+	s.writes.isDefinitionBehind = !slices.ContainsFunc(p.Places, mayBeAhead)
+}
+
+// mayBeAhead reports whether the dump of a database may have the current group. Only tables have the position of their dump.
+func (s *schema) mayBeAhead(database string) bool {
+	hasTables := false
+	for name, t := range s.original {
+		if isOwn := strings.EqualFold(name.Database, database); isOwn && s.isAhead(t) {
+			return true
+		} else if isOwn {
+			hasTables = true
+		}
+	}
+	return !hasTables && slices.ContainsFunc(s.backup.Objects, func(o *Object) bool { return strings.EqualFold(o.Name.Database, database) })
+}
+
 // settleAhead follows each event while a table is ahead. The event is left out if the dumps have all of its changes.
 func (s *schema) settleAhead(isSchemaChange, isPrepare bool) {
 	const when = " between the positions of the dumps"
@@ -37,7 +70,7 @@ func (s *schema) settleAhead(isSchemaChange, isPrepare bool) {
 	s.writes = writesOfEvent{}
 
 	switch {
-	case isSchemaChange: // one dump has the earlier definitions, and another the later ones
+	case isSchemaChange && !writes.isDefinitionBehind: // one dump has the earlier definitions, and another the later ones
 		s.breakAll("the schema was changed" + when)
 	case isPrepare: // a dump has its changes only if it was committed by then
 		s.breakAll("an XA transaction was prepared" + when)

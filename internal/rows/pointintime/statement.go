@@ -66,6 +66,7 @@ func (s *schema) statement(st *rowlog.Statement, e *binlog.Event) {
 		s.breakNonASCII()
 		l.unsafe = otherCharset
 	}
+	s.noteDefinitionBehind(p)
 	if p.IsTemporary && len(p.Targets) > 0 {
 		s.temporary[p.Targets[0]] = true
 	}
