@@ -41,6 +41,8 @@ trial.second-restore = $(rig)/trials/backups -run TestSecondRestore -second-rest
 trial.names = $(rig)/trials/backups -run HostileNames -names 30
 trial.packed = $(rig)/trials/backups -run PackedEvents -names 8
 trial.sites = $(rig)/trials/backups -run TestAgeingSites -sites 8
+trial.promise = $(rig)/trials/backups -run TestPromise -sites 4 -loads mariadbd
+trial.rows-back = $(rig)/trials/backups -run 'RowsBackByTheScreens|DumpOfDefaultServer' -loads mariadbd
 trial.backups = $(in_root) $(rig)/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs)
 
 # differential.md
@@ -53,7 +55,7 @@ trial.deaths = $(rig)/deaths -deaths -skip $(value faults)
 trial.faults = $(rig)/deaths -deaths -run $(value faults)
 
 # These run servers or libraries on this machine itself, or read the optional data, which only the second tier does.
-second_tier := names galera attempts losses guides-wesql replay undo dump-crashes backups differential crashloop deaths
+second_tier := names galera attempts losses guides-wesql replay undo dump-crashes promise backups differential crashloop deaths
 
 trial_names = $(sort $(patsubst trial.%,%,$(filter trial.%,$(.VARIABLES))))
 

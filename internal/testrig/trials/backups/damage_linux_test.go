@@ -23,6 +23,8 @@ type form struct {
 	suffix       string
 	pack, unpack string
 	compress     string // for the stream that the tool wrote; "" if it is no stream
+
+	isCold bool // a copy of a data directory, which needs no preparation
 }
 
 const packStream = `(cd "$1" && find . -type f | cut -c3- | xargs -r mbstream -c)`

@@ -35,6 +35,9 @@ func restoreAndAsk(t *testing.T, kept []string, f form, ask func(*sql.DB) error)
 		if out, err := shell(t, `mkdir "$2" && `+f.unpack, backup, dir); err != nil {
 			return fmt.Errorf("unpacking failed: %s", tail(out))
 		}
+		if f.isCold {
+			continue
+		}
 		prepare := `timeout 120 mariadb-backup --no-defaults --prepare --use-memory=16M --target-dir="$1"`
 		if i > 0 {
 			prepare += ` --incremental-dir="$2"`
@@ -45,7 +48,8 @@ func restoreAndAsk(t *testing.T, kept []string, f form, ask func(*sql.DB) error)
 	}
 	undo, _ := filepath.Glob(data + "/undo00?")
 	server := exec.CommandContext(t.Context(), "mariadbd", "--no-defaults", "--user=root", "--datadir="+data, "--skip-networking", "--socket="+work+"/s",
-		"--log-error="+work+"/log", "--innodb-buffer-pool-size=16M", "--innodb-log-file-size=4M", fmt.Sprintf("--innodb-undo-tablespaces=%d", len(undo)))
+		"--skip-slave-start", "--tmpdir="+work, "--log-error="+work+"/log.err",
+		"--innodb-buffer-pool-size=16M", "--innodb-log-file-size=4M", fmt.Sprintf("--innodb-undo-tablespaces=%d", len(undo)))
 	server.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	require.NoError(t, server.Start())
 	ended := make(chan error, 1)
@@ -56,7 +60,7 @@ func restoreAndAsk(t *testing.T, kept []string, f form, ask func(*sql.DB) error)
 	for db.Ping() != nil {
 		select {
 		case <-ended:
-			log, _ := os.ReadFile(work + "/log")
+			log, _ := os.ReadFile(work + "/log.err")
 			return fmt.Errorf("the server does not start: %s", tail(string(log)))
 		case <-time.After(50 * time.Millisecond):
 		}

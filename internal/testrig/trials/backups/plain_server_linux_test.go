@@ -35,7 +35,9 @@ func (s *plainServer) isMySQL() bool { return filepath.Base(s.program) == "mysql
 // startPlainServer starts mariadbd, or the mysqld of a path, on a new directory.
 func startPlainServer(t *testing.T, program string, extra ...string) *plainServer {
 	s := &plainServer{dir: scratch(t), client: "mariadb", program: program}
-	options := []string{"--no-defaults", "--user=root", "--datadir=" + s.path("data")}
+
+	// A server that starts deletes the temporary tables in its directory for them, also those of other servers.
+	options := []string{"--no-defaults", "--user=root", "--datadir=" + s.path("data"), "--tmpdir=" + s.dir}
 	initialize := exec.CommandContext(t.Context(), "mariadb-install-db", append(options, "--skip-test-db", "--auth-root-authentication-method=normal")...)
 	if s.isMySQL() {
 		initialize = exec.CommandContext(t.Context(), program, append(options, "--initialize-insecure")...)

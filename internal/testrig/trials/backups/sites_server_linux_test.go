@@ -223,20 +223,27 @@ const ownDatabases = " NOT IN ('mysql', 'information_schema', 'performance_schem
 
 // contentOf lists the application's tables with their checksums, and its views, triggers, routines and events with their bodies.
 func contentOf(db *sql.DB) (string, error) {
-	tables, err := column(db, "SELECT CONCAT(table_schema, '.', table_name) FROM information_schema.tables "+
-		"WHERE table_type = 'BASE TABLE' AND table_schema"+ownDatabases)
+	tables, err := column(db, "SELECT CONCAT("+quotedColumn("table_schema")+", '.', "+quotedColumn("table_name")+") FROM information_schema.tables "+
+		"WHERE table_type <> 'VIEW' AND table_schema"+ownDatabases)
 	if err != nil || len(tables) == 0 {
 		return "", err
 	}
 
-	var all []string
-	for _, query := range []string{
+	queries := []string{
 		"CHECKSUM TABLE " + strings.Join(tables, ", "),
-		"SELECT 'view', table_schema, table_name, MD5(view_definition) FROM information_schema.views WHERE table_schema" + ownDatabases,
-		"SELECT 'trigger', trigger_schema, trigger_name, MD5(action_statement) FROM information_schema.triggers WHERE trigger_schema" + ownDatabases,
-		"SELECT type, db, name, MD5(body) FROM mysql.proc WHERE db" + ownDatabases,
-		"SELECT 'event', db, name, MD5(body) FROM mysql.event",
-	} {
+		"SELECT 'view', table_schema, table_name, CRC32(view_definition) FROM information_schema.views WHERE table_schema" + ownDatabases,
+		"SELECT 'trigger', trigger_schema, trigger_name, CRC32(action_statement) FROM information_schema.triggers WHERE trigger_schema" + ownDatabases,
+		"SELECT routine_type, routine_schema, routine_name, CRC32(routine_definition) FROM information_schema.routines WHERE routine_schema" + ownDatabases,
+		"SELECT 'event', event_schema, event_name, CRC32(event_definition) FROM information_schema.events",
+	}
+
+	// Without grant tables, as in a rehearsal, MariaDB has its events only in this table. MySQL lacks it.
+	if _, err := column(db, "SELECT 1 FROM mysql.event"); err == nil {
+		queries[len(queries)-1] = "SELECT 'event', db, name, CRC32(body) FROM mysql.event"
+	}
+
+	var all []string
+	for _, query := range queries {
 		lines, err := column(db, query)
 		if err != nil {
 			return "", err
@@ -246,3 +253,6 @@ func contentOf(db *sql.DB) (string, error) {
 	slices.Sort(all)
 	return strings.Join(all, "\n"), nil
 }
+
+// quotedColumn returns an SQL expression for the identifier that a column names.
+func quotedColumn(name string) string { return "CONCAT('`', REPLACE(" + name + ", '`', '``'), '`')" }
