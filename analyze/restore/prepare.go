@@ -146,7 +146,9 @@ func (r *restoreRun) prepareLink(i int, b analyze.KeptBackup) (code []shell.Code
 // writeSQL makes replay.sql of the dump and the logs. One session runs all of it, because it changes the accounts.
 func (r *restoreRun) writeSQL() shell.Code {
 	code := []shell.Code{shell.Cmd("echo 'SET sql_safe_updates = 0;' > " + recovery.DecodedSQL)}
-	if d := r.Set.Dump; d != nil {
+	if len(r.directories) > 0 {
+		code = append(code, r.appendDirectories())
+	} else if d := r.Set.Dump; d != nil {
 		if d.Size > 0 {
 			code = append(code, recovery.Commandf(`[ "$(wc -c < %s)" -eq %d ]`, r.dump, d.Size))
 		}
@@ -162,7 +164,7 @@ func (r *restoreRun) writeSQL() shell.Code {
 	}
 	code = append(code, r.appendComparison())
 	if len(r.logs) > 0 {
-		code = append(code, r.decodeLogs()...)
+		code = append(code, r.tallied(r.decodeLogs())...)
 	}
 
 	decode := shell.And(slices.Concat(r.staging.sqlUnpacks, code, []shell.Code{shell.Cmd("sync " + recovery.DecodedSQL + " && mv " + recovery.DecodedSQL + " " + recovery.KeptSQL)})...)

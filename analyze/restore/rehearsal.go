@@ -22,6 +22,7 @@ type Rehearsal struct {
 	IsMariaDB      bool
 	Release        [2]int // of the server that was backed up, zero if it is not known
 	IsPhysical     bool
+	HasDirectories bool // Prepare needs the functions for a DumpDirectory
 	Server, Client string
 	Programs       []string // the others that it needs
 	Bytes          int64    // of free space, at least
@@ -33,9 +34,13 @@ type Rehearsal struct {
 	Loads      string     // what replay.sql does, as a heading
 
 	ServerOptions, ClientOptions string
+	ReplayLogging                string // the server's options for its binary log, until the restart
 	EndPrepared                  string // the options of a run that ends the prepared transactions, "" if there are none
 
 	Tables, Counted int // that replay.sql looks for, and those of them whose rows it counts
+
+	Tally     Tally
+	CountRows string // a line of SQL for each table in Tally, which prints its number and its rows
 
 	JudgesValues bool // a value that the server changes before LoadedMark is a fault
 }
@@ -44,27 +49,30 @@ type Rehearsal struct {
 const serverFiles = 200 << 20
 
 // Rehearse returns the rehearsal of a restore. It shares the code that copies, prepares and decodes with the real one.
-func Rehearse(s analyze.RestoreSource) Rehearsal {
-	run := rehearsalRun(s)
-	x := run.rehearsal()
-	x.Point, x.From = s.Set.Reaches, s.Set.Sources
-	x.Copy, x.Prepare = run.staging.sendToWork(), shell.And(run.preparationCode(), shell.Cmd(removeCopies))
-	x.Programs = slices.Concat(x.Programs, run.staging.programs)
-	x.Loads = prose.Join(run.loading())
+func Rehearse(s analyze.RestoreSource, tally Tally) Rehearsal {
+	return rehearsalRun(s, nil, tally).rehearseCopies()
+}
+
+func (r *restoreRun) rehearseCopies() Rehearsal {
+	x := r.rehearsal()
+	x.Point, x.From = r.Set.Reaches, r.Set.Sources
+	x.Copy, x.Prepare = r.staging.sendToWork(), shell.And(r.preparationCode(), shell.Cmd(removeCopies))
+	x.Programs = slices.Concat(x.Programs, r.staging.programs)
+	x.Loads = prose.Join(r.loading())
 	if !x.IsPhysical {
-		x.Bytes += s.Bytes // the SQL stays until it is loaded
+		x.Bytes += r.Bytes // the SQL stays until it is loaded
 		x.judgeValues()
 	}
 	return x
 }
 
 // RehearseLoad returns the rehearsal of a restore that is one command of lastwrite. arguments are quoted, and make it print the SQL.
-// Of the source's Set, only the tables and the number of transactions count.
-func RehearseLoad(s analyze.RestoreSource, arguments string) Rehearsal {
-	run := rehearsalRun(s)
+// Of the source's Set, only the tables and the number of transactions count. dumped has the tables before the logs.
+func RehearseLoad(s analyze.RestoreSource, dumped []analyze.KeptTable, tally Tally, arguments string) Rehearsal {
+	run := rehearsalRun(s, nil, tally)
 	x := run.rehearsal()
 	x.Point, x.From, x.Loads = s.Set.Reaches, s.Set.Sources, "load the databases"
-	x.Prepare = shell.And(shell.Cmd("write_sql "+arguments+" > "+recovery.DecodedSQL), run.appendComparison())
+	x.Prepare = shell.And(shell.Cmd("write_sql "+arguments+" > "+recovery.DecodedSQL), run.appendComparison(), appendSQL(run.expectLoaded(dumped)))
 	x.Bytes += s.Bytes
 
 	// The SQL of a replay reads ROW_COUNT(), which a request for the warnings would reset.
@@ -81,23 +89,31 @@ func (x *Rehearsal) judgeValues() {
 	x.ClientOptions += " --show-warnings"
 }
 
-func rehearsalRun(s analyze.RestoreSource) *restoreRun {
-	host := recovery.NewHost("", s.Product, "", "", "") // only its programs matter
-	host.Standalone = true
-
-	run := Restore{Set: s.Set, Host: host, Release: s.Release, Bytes: s.Bytes}.Run()
-	run.isRehearsal = true
+func rehearsalRun(s analyze.RestoreSource, directories []DumpDirectory, tally Tally) *restoreRun {
+	run := standaloneRun(s, directories)
+	run.isRehearsal, run.tally = true, tally
 	return run
 }
 
+func standaloneRun(s analyze.RestoreSource, directories []DumpDirectory) *restoreRun {
+	host := recovery.NewHost("", s.Product, "", "", "") // only its programs matter
+	host.Standalone = true
+
+	return Restore{Set: s.Set, Host: host, Release: s.Release, Bytes: s.Bytes, directories: directories}.Run()
+}
+
 func (r *restoreRun) rehearsal() Rehearsal {
+	options := strings.Fields(strings.Join(r.replayOptions(), " "))
+	logging := lists.Where(options, selectsLog)
+
 	x := Rehearsal{
 		IsMariaDB: r.isMariaDB(), Release: r.Release, IsPhysical: len(r.backups) > 0, Bytes: r.Bytes + serverFiles,
 		Server: r.program("mariadbd", "mysqld"), Client: r.program("mariadb", "mysql"),
-		ServerOptions: strings.Join(r.replayOptions(), " "), ClientOptions: r.replayClientOptions(),
-		EndPrepared: prose.If(r.Set.Prepared > 0, "%s", r.preparedOption()),
-		RollBackXA:  r.rollBackXA("ask"),
-		Tables:      len(r.Set.Tables), Counted: len(lists.Where(r.Set.Tables, isCounted)),
+		ServerOptions: strings.Join(slices.DeleteFunc(options, selectsLog), " "), ClientOptions: r.replayClientOptions(),
+		EndPrepared:   prose.If(r.Set.Prepared > 0, "%s", r.preparedOption()),
+		ReplayLogging: strings.Join(logging, " "), Tally: r.tally, CountRows: countRows(r.tally),
+		RollBackXA: r.rollBackXA("ask"),
+		Tables:     len(r.Set.Tables), Counted: len(lists.Where(r.Set.Tables, isCounted)),
 	}
 
 	// No option file says whether the logs have GTIDs, and only this mode takes transactions of both kinds.
@@ -116,6 +132,10 @@ func (r *restoreRun) rehearsal() Rehearsal {
 	return x
 }
 
+func selectsLog(option string) bool {
+	return option == "--skip-log-bin" || strings.HasPrefix(option, "--log-bin")
+}
+
 // isCounted is false for a table without rows in the backup: it may be a view, or a MERGE table that shows the rows of others.
 func isCounted(t analyze.KeptTable) bool { return t.Rows > 0 }
 
@@ -129,8 +149,7 @@ const (
 // listLenientColumns finds generated columns, and those of type ENUM, whose error value is dumped as an empty string
 // and stored again with a warning (MariaDB/server sql/field.cc Field_enum::store).
 const listLenientColumns = "SELECT DISTINCT '" + LenientMark + "', column_name FROM information_schema.columns " +
-	"WHERE table_schema NOT IN ('information_schema', 'performance_schema', 'sys', 'mysql') " +
-	"AND (data_type = 'enum' OR extra LIKE '%VIRTUAL%' OR extra LIKE '%STORED%');"
+	"WHERE table_schema " + ofApplication + " AND (data_type = 'enum' OR extra LIKE '%VIRTUAL%' OR extra LIKE '%STORED%');"
 
 // appendComparison adds the statements that compare the server with the backup. They precede the logs, which change both tables and rows.
 func (r *restoreRun) appendComparison() shell.Code {
@@ -142,7 +161,13 @@ func (r *restoreRun) appendComparison() shell.Code {
 	if len(r.backups) == 0 {
 		statements = append(statements, listLenientColumns)
 	}
-	statements = append(statements, analyze.Gather(r.Set.Tables, comparisonOf)...)
+	return appendSQL(append(statements, analyze.Gather(r.Set.Tables, comparisonOf)...))
+}
+
+func appendSQL(statements []string) shell.Code {
+	if len(statements) == 0 {
+		return shell.Code{}
+	}
 	return shell.Cmd(`printf '%s\n'`).With(lists.Map(statements, recovery.Quote)...).With(">> " + recovery.DecodedSQL)
 }
 
@@ -150,19 +175,28 @@ func (r *restoreRun) appendComparison() shell.Code {
 // so that no SQL mode of the dump changes their meaning.
 func comparisonOf(t analyze.KeptTable) []string {
 	label := fmt.Sprintf("'%s', %s", DiffersMark, hexText(escape.Text(t.Database+"."+t.Table)))
-	entry := fmt.Sprintf("information_schema.tables WHERE table_schema = %s AND table_name = %s", hexText(t.Database), hexText(t.Table))
+	entry := entryOf(t.Database, t.Table)
 	statements := []string{fmt.Sprintf("SELECT %s, 'is missing' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM %s);", label, entry)}
 
-	database, isDatabaseValid := sqltext.Identifier(t.Database)
-	table, isTableValid := sqltext.Identifier(t.Table)
-	if !isCounted(t) || !isDatabaseValid || !isTableValid {
+	name, isValid := qualifiedName(t.Database, t.Table)
+	if !isCounted(t) || !isValid {
 		return statements
 	}
 
 	// The dump of a system-versioned table can have its history too, which COUNT(*) omits.
 	isPlain := "EXISTS (SELECT 1 FROM " + entry + " AND table_type = 'BASE TABLE')"
-	return append(statements, fmt.Sprintf("SELECT %s, 'has', COUNT(*), 'rows, and the backup has %d' FROM %s.%s HAVING COUNT(*) <> %d AND %s;",
-		label, t.Rows, database, table, t.Rows, isPlain))
+	return append(statements, fmt.Sprintf("SELECT %s, 'has', COUNT(*), 'rows, and the backup has %d' FROM %s HAVING COUNT(*) <> %d AND %s;",
+		label, t.Rows, name, t.Rows, isPlain))
+}
+
+func entryOf(database, table string) string {
+	return fmt.Sprintf("information_schema.tables WHERE table_schema = %s AND table_name = %s", hexText(database), hexText(table))
+}
+
+func qualifiedName(database, table string) (_ string, isValid bool) {
+	database, isDatabaseValid := sqltext.Identifier(database)
+	table, isTableValid := sqltext.Identifier(table)
+	return database + "." + table, isDatabaseValid && isTableValid
 }
 
 func hexText(text string) string { return fmt.Sprintf("_utf8mb4 x'%x'", text) }

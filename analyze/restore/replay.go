@@ -37,7 +37,10 @@ func WithReplay(bootstrap, check recovery.Action, transactions uint64) []recover
 // replayClientOptions override option files: with force, the client would skip a failed statement and still succeed. MySQL's client
 // sends the decoder's comments as statements, which the server rejects within a logged CREATE TABLE ... SELECT (measured with 8.4.2).
 func (r *restoreRun) replayClientOptions() string {
-	const options = "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G"
+	options := "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G"
+	if len(r.directories) > 0 { // nothing has looked for programs that need their comments
+		options += " --local-infile=1" + prose.If(r.isMariaDB(), " --comments")
+	}
 	if d := r.Set.Dump; d != nil && d.NeedsComments { // otherwise its load fails, or loses a part of a trigger
 		return options + " --comments"
 	}

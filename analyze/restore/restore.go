@@ -30,6 +30,8 @@ type Restore struct {
 	Unanalyzed []string
 	// HasUnnamedMembers says that the last of Others stands for any number of nodes.
 	HasUnnamedMembers bool
+
+	directories []DumpDirectory // instead of the file of Set.Dump
 }
 
 // A restoreRun is a Restore with the places of its files in the work directory.
@@ -41,6 +43,9 @@ type restoreRun struct {
 	backups []string // the full backup, then its increments
 	logs    []string
 	dump    string
+
+	stagedDirectories []string
+	tally             Tally // of a rehearsal
 
 	keepsHistory bool // another plan takes the backup for one of its nodes
 	isRehearsal  bool // it runs in a private directory, and knows no option file
@@ -62,7 +67,10 @@ func (r Restore) Run() *restoreRun {
 	run.First = run.place(r.Host)
 	run.joiners = lists.Map(r.Others, run.place)
 	run.backups = lists.Map(r.Set.Backups, func(b analyze.KeptBackup) string { return run.staging.Add(b.KeptFile) })
-	if r.Set.Dump != nil {
+	for _, d := range r.directories {
+		run.dump, run.stagedDirectories = directoriesOfDump, append(run.stagedDirectories, run.staging.addSQL(d.KeptFile))
+	}
+	if r.Set.Dump != nil && run.dump == "" {
 		run.dump = run.staging.addSQL(r.Set.Dump.KeptFile)
 	}
 	run.logs = lists.Map(r.Set.Logs, run.staging.addLog)

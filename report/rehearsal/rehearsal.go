@@ -1,4 +1,5 @@
 // Package rehearsal writes rehearse.sh, which restores a backup into a private directory and judges the result.
+// It also writes load.sh, with which that shares the handling of dumps that have files for each table.
 package rehearsal
 
 import (
@@ -10,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 	"github.com/lastwrite/lastwrite/analyze/steps/tableread"
 	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -52,7 +54,7 @@ func Script(r restore.Rehearsal, o Origin) []byte {
 	fmt.Fprintf(&b, header, escape.Text(o.Version), escape.Text(r.Point), escape.Text(r.From))
 
 	release := prose.If(r.Release != [2]int{}, "%d.%d", r.Release[0], r.Release[1])
-	for _, setting := range [][2]string{
+	writeDefinitions(&b, [][2]string{
 		{"point", escape.Text(r.Point)}, {"origin", o.Directory}, {"lastwrite", prose.If(r.Copy.IsEmpty(), "%s", o.Program)},
 		{"product", prose.Either(r.IsMariaDB, "MariaDB", "MySQL")}, {"release", release}, {"is_physical", prose.If(r.IsPhysical, "yes")},
 		{"server", r.Server}, {"client", r.Client}, {"programs", strings.Join(r.Programs, " ")},
@@ -62,19 +64,26 @@ func Script(r restore.Rehearsal, o Origin) []byte {
 		{"loaded_mark", restore.LoadedMark}, {"lenient_mark", restore.LenientMark},
 		{"origin_of_sql", prose.Either(r.Copy.IsEmpty(), "the SQL that lastwrite dump has written from the backup", "the backup's SQL")},
 		{"failed_preparation", describeFailedPreparation(r)},
-		{"read_tables_sql", tableread.SQL},
-	} {
-		fmt.Fprintf(&b, "%s=%s\n", setting[0], shell.Quote(setting[1]))
-	}
-
-	for _, function := range []shell.Definition{
+		{"read_tables_sql", tableread.SQL}, {"replay_logging", r.ReplayLogging},
+		{"expected_mark", restore.ExpectedMark}, {"count_rows_sql", r.CountRows}, {"altered_rows", fmt.Sprint(r.Tally.Altered)},
+		{"changed_tables", strings.Join(lists.Map(r.Tally.Tables, labelOf), "\n")},
+	}, []shell.Definition{
 		define("copy_backup", r.Copy), define("prepare_copy", r.Prepare), define("initialize", r.Initialize),
 		define("roll_back_xa", r.RollBackXA), define("has_all_checksums", shell.Cmd(tableread.Verdict)),
-	} {
+	})
+	return []byte(b.String() + prose.If(r.HasDirectories, "\n%s", directories) + "\n" + engine + "\nmain \"$@\"\n")
+}
+
+func writeDefinitions(b *strings.Builder, settings [][2]string, functions []shell.Definition) {
+	for _, setting := range settings {
+		fmt.Fprintf(b, "%s=%s\n", setting[0], shell.Quote(setting[1]))
+	}
+	for _, function := range functions {
 		b.WriteString("\n" + function.Code + "\n")
 	}
-	return []byte(b.String() + "\n" + engine + "\nmain \"$@\"\n")
 }
+
+func labelOf(t restore.ChangedTable) string { return escape.Text(t.Database + "." + t.Table) }
 
 func define(name string, code shell.Code) shell.Definition {
 	if code.IsEmpty() {

@@ -59,6 +59,7 @@ require_release() {
 	case $version in *MariaDB*) installed=MariaDB ;; *) installed=MySQL ;; esac
 	found=$(printf '%s\n' "$version" | sed -n 's/.* Ver \([0-9]*\.[0-9]*\).*/\1/p')
 	[ "$installed" = "$product" ] || refuse "the backup needs $product${release:+ $release}, and $server is $installed $found. Put the right programs first in PATH"
+	[ -n "$release$is_physical" ] || release_hint=" The dump does not state its server, so the cause may be that this one is $installed $found."
 	[ -n "$release" ] && [ "$found" != "$release" ] || return 0
 
 	oldest=$(printf '%s\n' "$found" "$release" | sort -t . -k 1,1n -k 2,2n | head -n 1)
@@ -229,8 +230,9 @@ initialize_server() { succeeds initialize || refuse "no empty server can be init
 # run_server puts the private paths last, so that no other option overrides them. Without grant tables, no password of
 # the backup is needed, and no plugin that it has installed is loaded. Only the owner can reach the socket.
 run_server() {
+	[ -z "$log_name" ] || set -- "$@" --log-bin="$log_name"
 	# shellcheck disable=SC2086 # lists of options
-	exec "$server" --defaults-file="$work/my.cnf" "$@" $server_options $as_root $grants --skip-symbolic-links \
+	exec "$server" --defaults-file="$work/my.cnf" "$@" $server_options $logging $as_root $grants --skip-symbolic-links \
 		--loose-persisted-globals-load=OFF --datadir="$work/data" --tmpdir="$TMPDIR" --secure-file-priv="$TMPDIR" \
 		--socket="$socket" --pid-file="$work/pid" --log-error="$work/server.log"
 }
@@ -257,7 +259,10 @@ explain_failed_start() {
 
 	! grep -Eiq 'unknown (variable|option) |error while setting value' messages || refuse "the server rejects an option"
 	[ -n "$is_physical" ] || [ -e loaded ] || refuse "an empty server does not start. The backup was not tested"
-	blame messages "the server does not start on the restored files."
+	[ "$logging" != "$replay_logging" ] || blame messages "the server does not start on the restored files."
+
+	[ -z "$log_name" ] || ! grep -Eiq '(en|de)crypt' messages || refuse "the binary logs of the backup may be encrypted. Name their key file with --keys"
+	blame messages "the server starts on the restored files only without its binary log."
 }
 
 # first_start leaves a server that accepts CREATE EVENT, which needs the grant tables (MariaDB/server sql/events.cc Events::init).
@@ -296,6 +301,32 @@ restart_server() {
 	start_server "$@"
 }
 
+# choose_logging gives the restart the kind of binary log that the source had. Only then does a server open the logs among the files.
+choose_logging() {
+	[ -n "$is_physical" ] || return 0
+
+	if find data -maxdepth 1 -name 'binlog-*.ibb' | grep -q . || grep -qs '^binlog-[0-9]*[.]ibb' data/*_binlog_info; then
+		logging='--log-bin --binlog-storage-engine=innodb'
+	elif adopt_logs || grep -qs '^[^[:space:]]' data/*_binlog_info; then
+		logging=--log-bin-index=../logs.index log_name=${log_name:-lastwrite-bin}
+	fi
+}
+
+# adopt_logs lists the logs among the files in a new index. Their own can have the paths of the real server, whose logs a start could purge.
+# An index whose last log is gone may be left from a time when the server had a log.
+adopt_logs() {
+	for index in data/*.index; do
+		case $index in *relay*.index | data/lastwrite-replay.index) continue ;; esac
+		last=$(sed -n '$s,.*/,,p' "$index" 2>/dev/null)
+		[ -f "data/$last" ] || continue
+
+		sed 's,.*/,,' "$index" | while IFS= read -r log; do [ ! -f "data/$log" ] || printf './%s\n' "$log"; done >logs.index
+		log_name=./${last%.*}
+		return 0
+	done
+	return 1
+}
+
 # load needs the grant tables, for statements on accounts; its own session keeps all privileges.
 # A dump of a replica can end by starting the replication, which would contact the source.
 load() {
@@ -310,8 +341,8 @@ load() {
 # the strict mode off. The count ends where the logs begin, because their statements had the same warnings on the source.
 # A warning names no table, and can quote a value.
 condense_output() {
-	LC_ALL=C awk -F '\t' -v differs="$differs_mark" -v loaded="$loaded_mark" -v lenient="$lenient_mark" '
-		$1 == differs { print }
+	LC_ALL=C awk -F '\t' -v differs="$differs_mark" -v loaded="$loaded_mark" -v lenient="$lenient_mark" -v expected="$expected_mark" '
+		$1 == differs || $1 == expected || $1 ~ /^Handler_(update|delete)$/ { print }
 		$1 == lenient { is_lenient[$2] = 1 }
 		$1 == loaded { print; is_loaded = 1 }
 		!is_loaded && /^Warning .Code (1263|1264|1265|1292|1366|1406).: .* at row [0-9]+$/ {
@@ -346,6 +377,39 @@ compare_with_backup() {
 	failed "the restored tables differ from the backup."
 }
 
+# compare_with_logs uses a new session, in which no temporary table of the logs hides another.
+compare_with_logs() {
+	printf '%s\n' "$changed_tables" >changed
+	sed -n "s/^$expected_mark	//p" loaded >expected
+	attempt "the rows cannot be counted." count_rows
+
+	awk -F '\t' 'FILENAME == "changed" { name[FNR] = $0 } FILENAME == "expected" { rows[$1] = $2 }
+		FILENAME == "counted" && $2 != rows[$1] { print name[$1], "has", $2, "rows, and must have", rows[$1] }' changed expected counted >differences
+
+	# Statements and schema changes raise the counters too, so only too few are a fault.
+	altered=$(awk '/^Handler_/ { sum += seen[$1]++ ? $2 : -$2 } END { printf "%.0f", sum }' loaded)
+	[ "$altered" -ge "$altered_rows" ] || echo "the server updated or deleted $altered rows, and the logs have $altered_rows" >>differences
+
+	[ -s differences ] || return 0
+	show_log differences 20
+	failed "the replay ended without an error, but the rows differ from what the logs say.$release_hint"
+}
+
+count_rows() {
+	printf '%s\n' "$count_rows_sql" | awk 'FILENAME == "expected" { is_expected[$1] = 1; next } FNR in is_expected' expected - |
+		ask -NB --default-character-set=utf8mb4 >counted
+}
+
+describe_replay() {
+	awk 'FILENAME == "expected" { is_expected[$1] = 1; next } !(FNR in is_expected)' expected changed >uncounted
+	printf 'Tables that the logs change: %s with the expected number of rows, %s not compared.\n' "$(wc -l <counted)" "$(wc -l <uncounted)"
+	[ "$altered_rows" = 0 ] || printf 'Updated or deleted rows: %s in the logs, and at least as many on the server.\n' "$altered_rows"
+	[ -s uncounted ] || return 0
+
+	echo "Not compared, because a statement, a rollback, a cascade or the kind of table hides the number:"
+	awk 'NR <= 20 { print "  " $0 } END { if (NR > 20) print "  and", NR - 20, "more" }' uncounted
+}
+
 read_once() { ask -NBe "$read_tables_sql" >checksums && has_all_checksums <checksums; }
 
 # read_tables reads twice if it must: Aria adopts a table from another server at its first use, which then has no checksum
@@ -367,6 +431,7 @@ ask_query() { ask -NB --default-character-set=utf8mb4 -e "$query" >answer; }
 # keep_server hands the server and its directories over to a script that ends them.
 keep_server() {
 	printf '%s\n' "$sockets" >sockets
+	ln -s "$socket" socket
 	cat >end.sh <<'END'
 #!/bin/sh
 cd "$(dirname "$0")" || exit
@@ -385,6 +450,7 @@ END
 main() {
 	parent=${TMPDIR:-/var/tmp} keeps='' keys='' work='' sockets='' task='' pid='' as_root=''
 	query='' metrics='' is_kept='' server_status='' release_hint='' grants=--skip-grant-tables account=root
+	logging=$replay_logging log_name=''
 	while [ $# -gt 0 ]; do
 		case $1 in
 		--keep) keeps=yes ;;
@@ -421,13 +487,16 @@ main() {
 	phase "${loads:-look for the tables}" load_backup
 	compare_with_backup
 	grants=--skip-grant-tables account=root
-	phase "restart the server" restart_server "$@"
+	choose_logging
+	phase "restart the server$([ "$logging" = "$replay_logging" ] || echo ', with its binary log')" restart_server "$@"
 	recovery_time=$(seconds_since "$started")
 
 	# Whoever wants the rows can still use the other tables.
 	is_kept=$keeps
 	phase "read all tables" attempt "not all tables can be read. If one needs a plugin, add: -- --plugin-load-add=NAME" read_tables
+	[ -z "$changed_tables" ] || phase "compare the rows with the logs" compare_with_logs
 	[ -z "$query" ] || phase "run your query" run_query
 
 	printf 'OK: the backup was restored in %s, and all %s tables of the server can be read.\n%s\n' "$recovery_time" "$(wc -l <checksums)" "$compared"
+	[ -z "$changed_tables" ] || describe_replay
 }

@@ -103,6 +103,9 @@ func runPlan(ctx context.Context, env invocation.Env, args []string, o *planOpti
 		return err
 	}
 	defer a.Close()
+	if a.Choice.Directories != nil && wantsScript(o.Output) {
+		return writeLoad(ctx, env, a.Choice, o)
+	}
 	a.PrintProblems(env)
 
 	if len(a.Inputs) > 0 && !slices.ContainsFunc(a.Inputs, isMoreThanAText) {

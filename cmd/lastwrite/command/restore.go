@@ -24,6 +24,7 @@ With -o recover.sh it writes a script that runs these steps: on the hosts of
 With --rehearse it writes one that proves the restore, and touches no server.
 
 For dumps of single databases, it prints one command that loads them all.
+For mydumper, --tab and --dir, the script loads them into a running server.
 
 It names the destructive statements that it would replay, each with the --until
 that stops before it; lastwrite transactions lists all others. For single tables

@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs/tally"
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -47,10 +48,8 @@ func runRehearsal(cmd *cobra.Command, env invocation.Env, args []string, o *anal
 		return err
 	}
 
-	origin := rehearsal.Origin{Version: invocation.Version()}
-	origin.Program, _ = os.Executable() // without it, the script looks in PATH
-	origin.Program = cmp.Or(origin.Program, "lastwrite")
-	if origin.Directory, err = os.Getwd(); err != nil {
+	origin, err := originOfScript()
+	if err != nil {
 		return err
 	}
 	if err := invocation.WriteNew(file, rehearsal.Script(r, origin)); err != nil {
@@ -62,6 +61,12 @@ func runRehearsal(cmd *cobra.Command, env invocation.Env, args []string, o *anal
 	fmt.Fprintf(env.Stdout, "\nwritten to %s. Run it as any user; with --keep, it leaves its server running:\n  %s\n",
 		escape.Text(file), escape.Text(recovery.Line("sh %s", file)))
 	return nil
+}
+
+func originOfScript() (rehearsal.Origin, error) {
+	program, _ := os.Executable() // without it, the script looks in PATH
+	directory, err := os.Getwd()
+	return rehearsal.Origin{Version: invocation.Version(), Program: cmp.Or(program, "lastwrite"), Directory: directory}, err
 }
 
 var flagsOfHosts = []string{"ssh", "onto", "host", "steps"}
@@ -87,29 +92,33 @@ func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o i
 	defer a.Close()
 
 	if unread := describeUnread(each); unread != "" {
-		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, unread)
+		return restore.Rehearsal{}, noScript(invocation.ExitFindings, unread)
 	}
-	r, err := rehearsalOf(env, a, load, o)
+	r, err := rehearsalOf(ctx, env, a, load, o)
 
 	// A rehearsal runs unattended, and its success is taken for that of the last run of the backup job.
 	if skipped := a.Choice.Skipped; err == nil && skipped != nil {
 		accept := "to rehearse the older backup, use " + recovery.Line("--choose %s", skipped.Used)
-		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, "it would skip "+skipped.Text+"\n"+accept)
+		return restore.Rehearsal{}, noScript(invocation.ExitFindings, "it would skip "+skipped.Text+"\n"+accept)
 	}
 	return r, err
 }
 
 // rehearsalOf takes the dumps of the parts, if there are any, and otherwise the backup that the analysis has chosen.
-func rehearsalOf(env invocation.Env, a *invocation.Analysis, load databaseLoad, o invocation.InputOptions) (restore.Rehearsal, error) {
+func rehearsalOf(ctx context.Context, env invocation.Env, a *invocation.Analysis, load databaseLoad, o invocation.InputOptions) (restore.Rehearsal, error) {
 	if len(load.parts) > 0 {
 		a.PrintProblems(env)
-		return rehearseDatabases(load)
+		return rehearseDatabases(ctx, load)
+	}
+
+	if a.Choice.Directories != nil {
+		return rehearseDirectories(ctx, env, a.Choice.Directories)
 	}
 
 	// A dump without accounts has no parts if it names no database, or if a newer one is skipped.
 	if p := a.Choice.Loadable; p != nil && len(a.Result.Clusters) == 0 && (o.Choose == "" || o.Choose == p.Backup.Name) {
 		if reachesTarget := p.Gap == nil && (o.Until == "" || p.Reached); reachesTarget {
-			return restore.Rehearse(galera.SourceOfDump(p.BackupSet())), nil
+			return rehearsePoint(ctx, galera.SourceOfDump(p.BackupSet()), p)
 		}
 	}
 
@@ -119,34 +128,44 @@ func rehearsalOf(env invocation.Env, a *invocation.Analysis, load databaseLoad, 
 	case err != nil:
 		return restore.Rehearsal{}, err
 	case p.Restore == nil:
-		return restore.Rehearsal{}, noRehearsal(invocation.ExitIncomplete, "only the restore of a backup of MariaDB or MySQL can be rehearsed\nfor this input, see: "+a.AnalyzeLine())
+		return restore.Rehearsal{}, noScript(invocation.ExitIncomplete, "only the restore of a backup of MariaDB or MySQL can be rehearsed\nfor this input, see: "+a.AnalyzeLine())
 	case invocation.ShortfallOf(c, p) != "":
-		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, invocation.ShortfallOf(c, p))
+		return restore.Rehearsal{}, noScript(invocation.ExitFindings, invocation.ShortfallOf(c, p))
 	}
-	return restore.Rehearse(p.Restore.Source), nil
+	return rehearsePoint(ctx, p.Restore.Source, a.Choice.Points[p.Restore.Source.Set])
 }
 
-func noRehearsal(status int, why string) error {
+// rehearsePoint takes a nil point for a bundle, which has no logs to read.
+func rehearsePoint(ctx context.Context, source analyze.RestoreSource, p *backups.Point) (restore.Rehearsal, error) {
+	if p == nil {
+		return restore.Rehearse(source, restore.Tally{}), nil
+	}
+
+	changes, err := tally.Of(ctx, &p.Replay)
+	return restore.Rehearse(source, changes), err
+}
+
+func noScript(status int, why string) error {
 	return &invocation.Exit{Status: status, Err: errors.New("no script was written: " + why)}
 }
 
 // rehearseDatabases rehearses the command that restore prints for the dumps of single databases.
-func rehearseDatabases(load databaseLoad) (restore.Rehearsal, error) {
+func rehearseDatabases(ctx context.Context, load databaseLoad) (restore.Rehearsal, error) {
 	parts := load.parts
 	for _, p := range parts {
 		if p.Undecided != nil {
-			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Undecided.Reason)
+			return restore.Rehearsal{}, noScript(invocation.ExitFindings, p.Name+": "+p.Undecided.Reason)
 		}
 		if p.Shortfall != "" {
-			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+p.Shortfall)
+			return restore.Rehearsal{}, noScript(invocation.ExitFindings, p.Name+": "+p.Shortfall)
 		}
 		if err := load.replays[p.Name].Failure; err != nil {
-			return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, p.Name+": "+err.Error())
+			return restore.Rehearsal{}, noScript(invocation.ExitFindings, p.Name+": "+err.Error())
 		}
 	}
 
 	if !slices.ContainsFunc(parts, func(p choice.Database) bool { return !p.IsDropped }) {
-		return restore.Rehearsal{}, noRehearsal(invocation.ExitFindings, "no database is left at that point. Choose an earlier one with --until")
+		return restore.Rehearsal{}, noScript(invocation.ExitFindings, "no database is left at that point. Choose an earlier one with --until")
 	}
 
 	source := galera.SourceOfDump(parts[0].Source.BackupSet())
@@ -168,7 +187,18 @@ func rehearseDatabases(load databaseLoad) (restore.Rehearsal, error) {
 		source.Set.Transactions = max(source.Set.Transactions, p.Source.Replay.Transactions)
 	}
 
-	r := restore.RehearseLoad(source, load.arguments())
+	var counted []analyze.KeptTable
+	var changes restore.Tally
+	for _, p := range parts {
+		changed, err := changedTables(ctx, p, load.replays[p.Name].IsWhole())
+		if err != nil {
+			return restore.Rehearsal{}, err
+		}
+		changes.Tables = append(changes.Tables, changed...)
+		counted = append(counted, dumpedTables(p)...)
+	}
+
+	r := restore.RehearseLoad(source, counted, changes, load.arguments())
 	r.ClientOptions += load.rehearsalOptions()
 	return r, nil
 }
@@ -178,5 +208,20 @@ func unchangedTables(p choice.Database) []analyze.KeptTable {
 	if p.Source.Replay.Transactions > 0 {
 		return nil
 	}
+	return dumpedTables(p)
+}
+
+func dumpedTables(p choice.Database) []analyze.KeptTable {
 	return lists.Where(p.Dump.KeptTables(), func(t analyze.KeptTable) bool { return t.Database == p.Name })
+}
+
+// changedTables returns those of one database. A statement may have written them through a trigger of a database that is not loaded.
+// Unless the replay is whole, some of them stay as the dump has them.
+func changedTables(ctx context.Context, p choice.Database, isWhole bool) ([]restore.ChangedTable, error) {
+	all, err := tally.Of(ctx, &p.Source.Replay)
+	own := lists.Where(all.Tables, func(t restore.ChangedTable) bool { return t.Database == p.Name })
+	for i := range own {
+		own[i].IsKnown = own[i].IsKnown && isWhole && !all.HasStatements
+	}
+	return own, err
 }

@@ -37,6 +37,10 @@ type Choice struct {
 	Undecided *backups.Refusal
 	// Loadable is the point of the only dump that is omitted just because it has no accounts, nil if there is none.
 	Loadable *backups.Point
+	// Directories is nil unless dumps with files for each table are all that can be restored.
+	Directories *Directories
+	// Points are those of the backups that have become nodes.
+	Points map[*analyze.BackupSet]*backups.Point
 	// Skipped is a newer backup that a restore cannot use, nil if there is none or the user has named the older one.
 	Skipped *Skip
 	// Ignored are the unrelated entries beside members.
@@ -68,7 +72,8 @@ type chooser struct {
 
 func newChooser(ctx context.Context, list *pathlist.List, r Request) *chooser {
 	f := backups.NewFolder(ctx, list, r.Options)
-	return &chooser{Choice: Choice{folder: f, explained: map[*pathlist.Input]bool{}}, Request: r, verifier: verify.NewVerifier(f, r.Check)}
+	empty := Choice{Points: map[*analyze.BackupSet]*backups.Point{}, folder: f, explained: map[*pathlist.Input]bool{}}
+	return &chooser{Choice: empty, Request: r, verifier: verify.NewVerifier(f, r.Check)}
 }
 
 // isNamed reports whether the request refers to an entry, or to something in it.
@@ -113,6 +118,7 @@ func (c *chooser) addBackup(ctx context.Context, p *backups.Point, name string) 
 		return nil, err
 	}
 	in.BackupSet = p.BackupSet()
+	c.Points[in.BackupSet] = p
 	in.BackupSet.IsSelection = name != ""
 	in.BackupSet.HasTarget = c.isRequested(p.Backup)
 	in.BackupSet.SetObstacle(c.restoreShortfall(p))

@@ -24,6 +24,10 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 	if b.Outcome() == report.BackupBad {
 		note.Refusal.Next.Text = "Use another backup. To find a good one, give the folder of your backups to this command:"
 	}
+	if c.Directories != nil && isDirectory(b) && b.IsGood() {
+		note.Refusal.Do = "Load the dump into a running server that lacks its databases"
+		note.Refusal.Next = analyze.BlockLine{Text: "Write a script that does so:", Run: c.loadLine(paths)}
+	}
 	c.BackupNotes = append(c.BackupNotes, note)
 }
 
@@ -73,7 +77,8 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 			"To read its rows, load it into a new file with sqlite3. A restore needs a copy of the directory database"
 	case b.Kind == backups.Dump && b.IsDir:
 		point = pointOf(b)
-		return fmt.Sprintf("this dump reaches %s, but needs a running server", point), prose.Sentence(point.LoadOfDirectory())
+		return fmt.Sprintf("this dump reaches %s, but needs a running server", point),
+			"To load it, use the script of lastwrite restore with the same paths, " + recovery.Line("--choose %s", b.Name) + " and -o load.sh"
 	case isLoadable(b) && isContinuedByLogs(b):
 		r := b.Series.Point.Replay
 		return fmt.Sprintf("this is a complete SQL dump of %s, without accounts. The binary logs have %s",

@@ -141,6 +141,11 @@ func (c *chooser) chooseForRecovery(ctx context.Context) (*Choice, error) {
 			c.note(analyze.Warning, p.Backup.Path, "this dump lacks some or all rows of %s, and so will the restored server", prose.Count(len(s.Omissions), "table"))
 		}
 	}
+	if len(points) == 0 && !c.hasNodes() && !c.isUndecided() {
+		if err := c.chooseDirectories(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if c.isUndecided() {
 		c.Undecided = c.restore.Refusal
 		c.note(analyze.Error, f.List.Paths[0].Path, "no restore is planned: %s", c.Undecided.Reason)

@@ -2,7 +2,6 @@ package servers
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -45,28 +44,21 @@ func TestRehearsalsOfALiveServer(t *testing.T) {
 	source.shell(farmJobs)
 	require.NoError(t, node.Stop(t.Context()))
 
-	rehearse := func(t *testing.T, folder string) rehearsal {
-		r := rehearsal{t, source.dir, filepath.Join(t.TempDir(), "rehearse.sh"), t.TempDir()}
-		out, err := exec.CommandContext(t.Context(), source.program, "restore", filepath.Join(r.input, folder), "--rehearse", "-o", r.script).CombinedOutput()
-		require.NoError(t, err, "%s", out)
-		return r
-	}
-
 	for folder, events := range map[string]string{"whole": "1", "each": "1", "logged": "2", "one": "1", "physical": "2"} {
 		t.Run("events load and never run: "+folder, func(t *testing.T) {
 			query := "SELECT COUNT(*) = " + events + " FROM mysql.event WHERE status <> 'DISABLED'; SELECT COUNT(*) = 0 FROM farm.eggs;" +
 				"SELECT COUNT(*) = 0 FROM mysql.global_priv WHERE user LIKE 'lastwrite%'"
-			rehearse(t, folder).expect(0, "run your query", "--query", query, "--", "--event-scheduler=ON")
+			rehearsalOf(t, source, folder).expect(0, "run your query", "--query", query, "--", "--event-scheduler=ON")
 		})
 	}
 
 	t.Run("a truncated value fails", func(t *testing.T) {
-		rehearse(t, "cut").expect(1, "column tag: the server truncated or replaced 1 of its values")
+		rehearsalOf(t, source, "cut").expect(1, "column tag: the server truncated or replaced 1 of its values")
 	})
 
 	t.Run("a false query fails, and the metrics say so", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "farm.prom")
-		rehearse(t, "each").expect(1, "FAILED: your query", "--query", "SELECT COUNT(*) FROM farm.eggs", "--metrics", file)
+		rehearsalOf(t, source, "each").expect(1, "FAILED: your query", "--query", "SELECT COUNT(*) FROM farm.eggs", "--metrics", file)
 		metrics, err := os.ReadFile(file)
 		require.NoError(t, err)
 		assert.Contains(t, string(metrics), "\nlastwrite_rehearsal_status{rehearsal=\"farm\"} 1\n")
@@ -74,6 +66,6 @@ func TestRehearsalsOfALiveServer(t *testing.T) {
 	})
 
 	t.Run("a wrong option is no fault of the backup", func(t *testing.T) {
-		rehearse(t, "physical").expect(4, "the server rejects an option", "--", "--no-such-option")
+		rehearsalOf(t, source, "physical").expect(4, "the server rejects an option", "--", "--no-such-option")
 	})
 }

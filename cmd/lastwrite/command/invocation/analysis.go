@@ -217,7 +217,7 @@ func (a *Analysis) conclude(ctx context.Context, o *InputOptions) (err error) {
 			return err
 		}
 	}
-	isDumpChosen := a.Choice.Loadable != nil && a.Choice.Loadable.Backup.Name == o.Choose // it is no node
+	isDumpChosen := a.Choice.Loadable != nil && a.Choice.Loadable.Backup.Name == o.Choose || a.Choice.Directories != nil // it is no node
 	if o.ShowsChoice && o.Choose != "" && o.Plan == "" && !isDumpChosen {
 		if a.Node(o.Choose) == nil {
 			return a.unknownNode("--choose", o.Choose)

@@ -1,0 +1,148 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os/exec"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/galera"
+	"github.com/lastwrite/lastwrite/analyze/galera/plans"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/restore"
+	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs/tally"
+	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
+	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
+	"github.com/lastwrite/lastwrite/report/rehearsal"
+)
+
+// writeLoad writes the script that loads dumps with files for each table into a running server.
+func writeLoad(ctx context.Context, env invocation.Env, chosen *choice.Choice, o *planOptions) error {
+	if len(o.SSHNodes) > 0 {
+		return invocation.Usage("--ssh is not for a dump with files for each table: its script uses the client, and takes options for that")
+	}
+	points := chosen.Directories.Points
+	source, directories, err := sourceOfDirectories(chosen.Directories)
+	if err != nil {
+		return err
+	}
+	destructions, err := pointintime.FindDestructions(ctx, &points[0].Replay, nil)
+	if err != nil {
+		return err
+	}
+
+	origin, err := originOfScript()
+	if err != nil {
+		return err
+	}
+	load := restore.LoadDirectories(source, directories)
+	if err := invocation.WriteNew(o.Output, rehearsal.LoadScript(load, origin)); err != nil {
+		return err
+	}
+
+	printLabelled(env, "warning", chosen.Directories.Warnings...)
+	printLabelled(env, "to", load.Point)
+	printLabelled(env, "from", load.From)
+	if chosen.Skipped != nil {
+		printLabelled(env, "skips", chosen.Skipped.Text)
+	}
+	printLabelled(env, "replays", pointintime.DescribeDestructions(destructions, new(analyze.Names))...)
+	printLabelled(env, "lacks", prose.Either(directories[0].IsOfMydumper, "the accounts, and any routines, triggers or events that the job did not dump",
+		"the accounts, the default character set of each database, and the routines, events and sequences, which the job printed instead"))
+	printLabelled(env, "needs", "a running server without "+prose.Either(load.NeedsEmptyServer, "other", "these")+" databases"+
+		prose.If(directories[0].IsOfMydumper || source.Set.Transactions > 0, ", and with event_scheduler OFF until you have checked the data"))
+
+	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Run it, with any options for the client:\n  %s\n",
+		escape.Text(o.Output), escape.Text(recovery.Line("sh %s", o.Output)))
+	return nil
+}
+
+func printLabelled(env invocation.Env, label string, texts ...string) {
+	for _, text := range texts {
+		invocation.PrintFolded(env, fmt.Sprintf("%-9s", label), escape.Text(text))
+	}
+}
+
+func rehearseDirectories(ctx context.Context, env invocation.Env, chosen *choice.Directories) (restore.Rehearsal, error) {
+	source, directories, err := sourceOfDirectories(chosen)
+	if err != nil {
+		return restore.Rehearsal{}, err
+	}
+
+	printLabelled(env, "warning", chosen.Warnings...)
+	changes, err := tally.Of(ctx, &chosen.Points[0].Replay)
+	return restore.RehearseDirectories(source, directories, changes), err
+}
+
+func sourceOfDirectories(chosen *choice.Directories) (analyze.RestoreSource, []restore.DumpDirectory, error) {
+	if obstacle := chosen.Obstacle; obstacle.Reason != "" {
+		return analyze.RestoreSource{}, nil, noScript(invocation.ExitFindings, obstacle.Reason+"\n"+obstacle.Accept)
+	}
+
+	first := chosen.Points[0]
+	set := first.BackupSet()
+	set.Tables, set.Dump = nil, &analyze.KeptDump{Server: first.Backup.Server}
+
+	var directories []restore.DumpDirectory
+	var bytes int64
+	for _, p := range chosen.Points {
+		b := p.Backup
+		d := restore.DumpDirectory{KeptFile: b.In.Locate(b.Member), IsOfMydumper: b.IsOfMydumper(), Databases: choice.ApplicationDatabases(b)}
+		if _, isValid := sqltext.Identifier(d.Databases[0]); !isValid {
+			return analyze.RestoreSource{}, nil, noScript(invocation.ExitIncomplete, "the database of "+b.Name+" has a backslash or a control character in its name")
+		}
+		directories, set.Tables, bytes = append(directories, d), append(set.Tables, tablesOfDirectory(b)...), bytes+b.StoredSize
+	}
+	if len(chosen.Points) > 1 {
+		dated := lists.Map(chosen.Points, func(p *backups.Point) string { return p.Backup.Name + " of " + backups.DescribeTime(p.Time()) })
+		set.Reaches, set.Sources = slices.MaxFunc(chosen.Points, (*backups.Point).CompareTime).String(), prose.Join(dated)
+	}
+
+	source := galera.SourceOfDump(set)
+	source.Bytes = bytes
+	if set.Dump.Server == "" && isOfMySQL(first) {
+		source.Product = plans.PlainMySQL
+	}
+	return source, directories, nil
+}
+
+// isOfMySQL is for a dump that states no server, as those of mydumper. Without any sign of the product, the installed one counts.
+func isOfMySQL(p *backups.Point) bool {
+	switch s := p.Backup.Summary; {
+	case len(p.Replay.Logs) > 0:
+		return !p.Replay.Logs[0].IsOfMariaDB()
+	case s.GTIDSet != "" || s.GTIDs != "":
+		return s.GTIDSet != ""
+	}
+
+	_, noMariaDB := exec.LookPath("mariadb")
+	_, noMySQL := exec.LookPath("mysql")
+	return noMariaDB != nil && noMySQL == nil
+}
+
+// tablesOfDirectory returns those whose names the files show. mariadb-dump encodes them as a server does.
+func tablesOfDirectory(b *backups.Backup) []analyze.KeptTable {
+	var tables []analyze.KeptTable
+	for _, t := range slices.SortedFunc(maps.Keys(b.Summary.Rows), compareTableNames) {
+		if !restore.IsAlias(t.Database) && !restore.IsAlias(t.Table) {
+			name := prose.Either(b.IsOfMydumper(), t.Table, frm.NameOfFile(t.Table))
+			tables = append(tables, analyze.KeptTable{Database: t.Database, Table: name, Rows: b.Summary.Rows[t]})
+		}
+	}
+	return tables
+}
+
+func compareTableNames(a, b sqldump.TableName) int {
+	return cmp.Or(cmp.Compare(a.Database, b.Database), cmp.Compare(a.Table, b.Table))
+}

@@ -1,0 +1,47 @@
+package command_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/internal/testrig/cli"
+)
+
+const definitionOfTab = "-- MariaDB dump 10.20-11.8.9-MariaDB\n--\n-- Host: localhost    Database: %s\n-- Server version\t11.8.9-MariaDB\n\n" +
+	"--\n-- Table structure for table `t`\n--\n\nCREATE TABLE `t` (\n  `n` int(11)\n) ENGINE=InnoDB;\n" + closingLine
+
+func TestNoDirectoryIsLeftOutInSilence(t *testing.T) {
+	folder := t.TempDir()
+	write := func(database, rows string) {
+		require.NoError(t, os.MkdirAll(filepath.Join(folder, database), 0o700))
+		require.NoError(t, os.WriteFile(filepath.Join(folder, database, "t.sql"), fmt.Appendf(nil, definitionOfTab, database), 0o600))
+		require.NoError(t, os.WriteFile(filepath.Join(folder, database, "t.txt"), []byte(rows), 0o600))
+	}
+	write("forum", "1\n")
+	write("library", "2\n")
+
+	_, page, _ := cli.Run(t, "restore", folder)
+	assert.Contains(t, string(page), " -o load.sh")
+
+	script := filepath.Join(t.TempDir(), "load.sh")
+	status, _, messages := cli.Run(t, "restore", folder, "-o", script)
+	require.Zero(t, status, messages)
+	text, err := os.ReadFile(script)
+	require.NoError(t, err)
+	assert.Contains(t, string(text), "'`forum`'")
+	assert.Contains(t, string(text), "'`library`'")
+
+	write("forum", "1") // it ends inside a row
+	for _, flags := range [][]string{nil, {"--rehearse"}} {
+		script = filepath.Join(t.TempDir(), "load.sh")
+		status, _, messages = cli.Run(t, append([]string{"restore", folder, "-o", script}, flags...)...)
+		assert.Equal(t, 1, status)
+		assert.Contains(t, messages, "forum cannot be restored")
+		assert.NoFileExists(t, script)
+	}
+}

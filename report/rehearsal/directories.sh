@@ -1,0 +1,127 @@
+# These functions print a dump that has files for each table as SQL. They run in the work directory, on copies.
+
+# sql_of_mydumper DIR defines all tables before any row, and all triggers after the rows, so that none of them fires.
+# The system databases stay as the server has them.
+sql_of_mydumper() {
+	rm -f "$1"/mysql.* "$1"/mysql-schema-* "$1"/sys.* "$1"/sys-schema-* && decompress "$1" || return
+	echo "SET NAMES utf8mb4, foreign_key_checks = 0;"
+	cat "$1"/*-schema-create.sql || return
+
+	for kind in sequence table rows post view triggers; do
+		for creation in "$1"/*-schema-create.sql; do
+			sql_of_kind "$creation" "$kind" || return
+		done
+	done
+
+	rm "$1"/*-schema-create.sql
+	! ls "$1"/*.sql >&2 2>/dev/null || ! echo "these files belong to no database of the dump" >&2
+}
+
+# sql_of_kind CREATION KIND removes the files that it has printed, so that none can be overlooked.
+sql_of_kind() {
+	printf '\nSET NAMES utf8mb4;\n'
+	LC_ALL=C sed -n -E 's/^CREATE DATABASE [^`"]*(`([^`]|``)*`|"([^"]|"")*").*/USE \1;/p' "$1" | grep -a . || return
+
+	prefix=${1%-schema-create.sql}
+	for file in "$prefix".*.sql "$prefix"-schema-post.sql "$prefix"-schema-triggers.sql; do
+		[ -f "$file" ] || continue
+		case $2:$file in
+		post:*-schema-post.sql | triggers:*-schema-triggers.sql) delimit_programs <"$file" ;;
+		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && cat "$file" ;;
+		rows:*-schema-post.sql | rows:*-schema-triggers.sql | rows:*-schema-view.sql) continue ;;
+		rows:*) keep_values && locate_rows "${1%/*}" <"$file" ;;
+		*) continue ;;
+		esac && echo && rm "$file" || return
+	done
+}
+
+# keep_values comes before each file, because mydumper 0.10 sets no SQL mode. By default, a server replaces an ID of 0.
+keep_values() { echo "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO';"; }
+
+locate_rows() { LC_ALL=C sed "s,^LOAD DATA LOCAL INFILE '\\(.*[.]dat\\)[.a-z]*' ,LOAD DATA LOCAL INFILE '$1/\\1' ,"; }
+
+# delimit_programs relies on the space that mydumper puts after a semicolon which ends a line within a program.
+delimit_programs() {
+	printf 'SET sql_mode = DEFAULT;\nDELIMITER //lastwrite//\n'
+	LC_ALL=C sed 's,;$,\n//lastwrite//,' && printf '\nDELIMITER ;\n'
+}
+
+decompress() {
+	for file in "$1"/*; do
+		case $file in
+		*.gz) gzip -d "$file" ;;
+		*.zst) zstd -dq --rm "$file" ;;
+		*.xz) xz -d "$file" ;;
+		*.bz2) bzip2 -d "$file" ;;
+		esac || return
+	done
+}
+
+# The triggers of --tab and --dir follow their table in its file, from this line on.
+triggers_start='^/[*]!50003 SET @saved_cs_client'
+
+# sql_of_tab DIR DATABASE prints the tables and their rows, and then the triggers. It leaves the views to sql_of_views.
+sql_of_tab() {
+	decompress "$1" || return
+	printf 'SET NAMES utf8mb4, foreign_key_checks = 0;\nCREATE DATABASE %s;\nUSE %s;\n' "$2" "$2"
+	printf '%s\n' "$2" >"$1/database"
+
+	number=0
+	for file in "$1"/*.sql; do
+		[ -f "${file%.sql}.txt" ] || continue
+		number=$((number + 1)) # the name of the file must not become SQL
+		mv "${file%.sql}.txt" "$1/rows-$number" &&
+			LC_ALL=C sed "\\,$triggers_start,,\$d" "$file" && load_statement "$1/rows-$number" <"$file" &&
+			LC_ALL=C sed -n "\\,$triggers_start,,\$p" "$file" >>"$1/triggers" && rm "$file" || return
+	done
+	[ ! -f "$1/triggers" ] || cat "$1/triggers"
+}
+
+# load_statement FILE reads a table's definition. The rows have all columns, also generated and invisible ones, and unconverted bytes.
+# LOAD DATA LOCAL only warns of rows that do not fit, so a further statement fails then. An empty ENUM value has a warning of its own.
+load_statement() {
+	LC_ALL=C awk -v file="$1" -v q="'" '
+		/^.[*]!40103 SET TIME_ZONE=.[+]00:00/ { is_utc = 1 }
+		table == "" && /^CREATE TABLE / && match($0, /`([^`]|``)*`/) { table = substr($0, RSTART, RLENGTH); is_inside = 1; next }
+		/^[)]/ { is_inside = 0 }
+		is_inside && match($0, /^  `([^`]|``)*` /) {
+			column = substr($0, 3, RLENGTH - 3)
+			type = substr($0, RLENGTH + 1)
+			if (type ~ /^[^\047]* GENERATED ALWAYS AS /) column = "@generated"
+			else if (type ~ /^enum/) empty = empty " + IFNULL(SUM(" column " = 0), 0)"
+			else if (type ~ /^json/) {
+				sets = sets (sets == "" ? " SET " : ", ") column " = CONVERT(@json" NR " USING utf8mb4)"
+				column = "@json" NR
+			}
+			columns = columns (columns == "" ? "" : ", ") column
+		}
+		END {
+			if (table == "") exit 1
+			print "SET NAMES utf8mb4, sql_notes = 0, sql_mode = " q "NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES" q ", time_zone = " (is_utc ? q "+00:00" q : "DEFAULT") ";"
+			print "LOAD DATA LOCAL INFILE " q file q " INTO TABLE " table " CHARACTER SET binary (" columns ")" sets ";"
+			print "SET @warnings = @@warning_count;"
+			allowed = empty == "" ? "0" : "(SELECT 0" empty " FROM " table ")"
+			print "SET sql_mode = IF(@warnings > " allowed ", " q "the rows of the last table do not fit its columns" q ", @@sql_mode);"
+		}'
+}
+
+# sql_of_views prints the views of all directories, each after those from which it reads.
+sql_of_views() {
+	set -- dump/*/*.sql
+	[ -f "$1" ] || return 0
+
+	LC_ALL=C awk '
+		function reads(i, j) {
+			if (index(query[i], database[j] "." name[j])) return 1
+			return database[i] == database[j] && (index(query[i], "from " name[j]) || index(query[i], "join " name[j]) || index(query[i], "(" name[j] " "))
+		}
+		function show(i, j) {
+			if (is_shown[i]++) return
+			for (j = 1; j <= views; j++) if (name[j] != "" && reads(i, j)) show(j)
+			printf "SET NAMES utf8mb4;\nUSE %s;\n%s", database[i], text[i]
+		}
+		FNR == 1 { file = FILENAME; sub(/[^\/]*$/, "database", file); getline database[++views] <file; close(file) }
+		{ text[views] = text[views] $0 "\n" }
+		/^.[*]!50001 VIEW / && match($0, /`([^`]|``)*`/) { name[views] = substr($0, RSTART, RLENGTH); query[views] = substr($0, RSTART + RLENGTH) }
+		END { for (i = 1; i <= views; i++) show(i) }' "$@"
+}

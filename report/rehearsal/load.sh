@@ -1,0 +1,40 @@
+refuse() {
+	printf 'load.sh: %s. Nothing was changed\n' "$*" >&2
+	exit 4
+}
+
+root() { "$@"; }
+
+clean_up() { cd / && chmod -R u+rwX "$work" && rm -rf "$work"; }
+
+# require_server fails if the load would add to existing tables, or if the logs would change other databases a second time.
+require_server() {
+	present=$("$client" "$@" -NB -e "$obstacles_sql") || refuse "the server cannot be asked"
+	[ -z "$present" ] || refuse "$obstacle: $(printf '%s' "$present" | tr -s '\000-\037\177' ' ')"
+
+	[ "$("$client" "$@" -NB -e 'SELECT @@local_infile')" = 1 ] || [ -z "$(find dump -name 'rows-*' -o -name '*.dat')" ] ||
+		refuse "the rows need LOAD DATA LOCAL. Run SET GLOBAL local_infile = ON"
+}
+
+main() {
+	command -v "$client" >/dev/null || client=mysql
+	for program in "$client" tar $programs; do
+		command -v "$program" >/dev/null || refuse "$program is not installed, or not in PATH"
+	done
+
+	umask 077
+	work=$(mktemp -d "$(cd "${TMPDIR:-/var/tmp}" && pwd)/lastwrite-load.XXXXXX") || refuse "no work directory can be created"
+	trap clean_up EXIT
+	trap 'exit 130' HUP INT TERM
+
+	cd "$work" && touch checked && (cd "$origin" && copy_backup) && prepare_copy >/dev/null ||
+		refuse "the dump cannot be copied to $work, or not be turned into SQL"
+	require_server "$@"
+
+	# shellcheck disable=SC2086 # a list of options
+	if ! "$client" "$@" $client_options <replay.sql; then
+		echo "FAILED: the load has stopped at that statement, and its databases are incomplete. Drop them before you try again."
+		exit 1
+	fi
+	printf 'OK: the server has the dump, up to %s.\n' "$point"
+}
