@@ -80,8 +80,17 @@ func TestDocuments(t *testing.T) {
 		out, err := exec.CommandContext(t.Context(), fixtures.Program(t, "bash"), filepath.Join(repository, ".ci", "copy-docs"), installed).CombinedOutput()
 		require.NoError(t, err, string(out))
 		t.Setenv("SOURCE", installed)
-		runBlocks(t, tutorial, t.TempDir(), runOnTerminal)
+		runBlocks(t, tutorial, t.TempDir(), runOfTutorial)
 	})
+}
+
+// runOfTutorial skips the lines of the private server where MariaDB is not installed.
+func runOfTutorial(t *testing.T, dir, line string) (printed []string, status int) {
+	t.Helper()
+	if strings.HasPrefix(line, "sh ") || strings.HasPrefix(line, "mariadb ") {
+		fixtures.Program(t, "mariadb-install-db")
+	}
+	return runOnTerminal(t, dir, line)
 }
 
 func TestTutorialHasNoUntestedBlock(t *testing.T) {
