@@ -74,7 +74,7 @@ func (p *promiseTrial) dropDatabases(t *testing.T) {
 }
 
 var (
-	printedLoad   = regexp.MustCompile(`(?m)^(lastwrite dump .* \| (?:mariadb|mysql).*)$|(myloader\s+--directory\s+\S*[^\s.])`)
+	printedLoad   = regexp.MustCompile(`(?m)^lastwrite (?:dump .* \| (?:mariadb|mysql).*|restore .* -o (load\.sh))$`)
 	printedScript = regexp.MustCompile(`(?m)^(lastwrite restore .*) -o recover\.sh$`)
 )
 
@@ -89,8 +89,10 @@ func (p *promiseTrial) restore(t *testing.T, paths []string, ask func(*sql.DB) e
 	if load == nil {
 		return fmt.Errorf("%w: %s", errNoRestore, page[:min(len(page), 500)])
 	}
+
 	defer p.dropDatabases(t)
-	if out, isOK := p.typed(t, p.zone, load[1]+strings.Join(strings.Fields(load[2]), " ")); !isOK {
+	line := "cd " + quotedWords([]string{t.TempDir()}) + " && " + load[0] + prose.If(load[1] != "", " && sh %s $login", load[1])
+	if out, isOK := p.typed(t, p.zone, line); !isOK {
 		return fmt.Errorf("%s fails: %s", load[0], tail(out))
 	}
 	return ask(p.db)
