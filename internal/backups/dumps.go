@@ -17,6 +17,15 @@ func (b *Backup) lacksRows() bool {
 	return b.Summary != nil && b.Summary.Application.Rows == 0
 }
 
+func (b *Backup) isBlank() bool {
+	return b.Summary.Application.Tables+b.Summary.System.Tables == 0 && !b.Summary.HasObjects
+}
+
+// HoldsNothing reports whether a dump that was read has not even an empty database. No server looks like that.
+func (b *Backup) HoldsNothing() bool {
+	return b.isBlank() && len(b.Summary.DatabaseNames) == 0 && !b.isListOfGrants()
+}
+
 // IsSchemaOnly reports whether the backup is a dump that was made without rows, as by --no-data.
 func (b *Backup) IsSchemaOnly() bool {
 	return b.lacksRows() && b.Summary.Application.Tables > 0 && b.Summary.Application.Dumped == 0
@@ -85,7 +94,6 @@ func (b *Backup) whyHollow(earlier *Backup, withData []*Backup) (predicate, advi
 		}
 		return other.IsPhysical() || other.Summary != nil && slices.ContainsFunc(other.Summary.DatabaseNames, isShared)
 	}
-	isBlank := s.Application.Tables+s.System.Tables == 0 && !s.HasObjects
 	switch {
 	case b.IsFiltered() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
 		return "has only some rows of its tables", "make a backup without --where"
@@ -93,7 +101,7 @@ func (b *Backup) whyHollow(earlier *Backup, withData []*Backup) (predicate, advi
 		return "has no tables besides those of a new server", "check which server the job connects to"
 	case b.IsSchemaOnly() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
 		return "has the definitions of the tables but no rows", "make a backup without --no-data"
-	case isBlank && (earlier != nil || len(s.DatabaseNames) == 0 || len(withData) == 0):
+	case b.isBlank() && (earlier != nil || len(withData) == 0):
 		return "has no table", "check the privileges of the account that makes it"
 	}
 	return "", ""

@@ -211,6 +211,9 @@ func (e *examination) examineStatements() {
 	default:
 		e.leaveOpen(runFinished, "the SQL dump may be incomplete: in this release of "+string(s.Program)+", or with these options, nothing marks its end")
 	}
+	if s.IsComplete && s.Flaw.Kind == "" && s.UndefinedLine == 0 && e.HoldsNothing() {
+		e.contradict(analyze.DataPresent, "the SQL dump has no database and no table; check the privileges of the account that makes it", file)
+	}
 	if s.UndefinedLine > 0 && s.UnreadCharset == "" {
 		text := fmt.Sprintf("line %d of the SQL dump has rows of a table that it does not create, as with --no-create-info; "+
 			"let the job write both into one file", s.UndefinedLine)
