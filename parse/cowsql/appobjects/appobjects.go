@@ -44,21 +44,21 @@ func New() *Inventory {
 // After an error the inventory has the part that was readable.
 func (v *Inventory) Add(image []byte, prefix string) error {
 	kineErr := v.AddKubernetes(sqlite.WritesOf(image))
-	isKubernetes := !errors.Is(kineErr, sqlite.ErrNoTable)
-	if !isKubernetes {
-		kineErr = nil
+	read := []string{kineTable}
+	if errors.Is(kineErr, sqlite.ErrNoTable) {
+		kineErr, read = nil, nil
 	}
 
 	err := sqlite.Scan(image, func(table string, row sqlite.Row) {
 		id, hasID := row[sqlite.RowID]
 		switch {
-		case strings.HasPrefix(table, "sqlite_"), table == kineTable && isKubernetes:
+		case strings.HasPrefix(table, "sqlite_"):
 		case hasID:
 			v.Objects[Object{RowKind, prefix + table, fmt.Sprint(id)}] = digest(row)
 		default:
 			v.addByContent(prefix+table, row)
 		}
-	})
+	}, read...)
 	return errors.Join(kineErr, err)
 }
 

@@ -73,6 +73,7 @@ type State struct {
 	IsIntact    bool // it passes SQLite's checks
 	IsProven    bool // it is intact, and no page can be missing
 	IsReindexed bool // it is intact only because its indexes were rebuilt
+	IsRebuilt   bool // it is the proven state with the rows of the later pages
 }
 
 // Stretches returns the entries of a state that lie over its base.

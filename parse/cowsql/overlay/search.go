@@ -3,6 +3,7 @@ package overlay
 import (
 	"cmp"
 	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
@@ -13,6 +14,8 @@ const (
 	maxEnds = 16
 	// maxCheckedBytes bounds the databases that one search checks. The first state of each of those series is checked in any case.
 	maxCheckedBytes = 96 << 20
+	// maxReindexed is the size up to which all indexes are built again. Beyond it, changing only the later rows is faster.
+	maxReindexed = 64 << 20
 )
 
 // A Result has the states that matter, each nil if there is none.
@@ -90,7 +93,30 @@ func (l *Log) Search(bases []*Base) (result Result, err error) {
 			break
 		}
 	}
-	return result, nil
+	return result, l.rebuild(&result)
+}
+
+// rebuild makes the best state of rows, unless the latest pages are intact with all their values.
+func (l *Log) rebuild(result *Result) error {
+	proven := result.Proven
+	if proven == nil || proven == result.Fullest || l.TransactionsAfter(*proven) == 0 {
+		return nil
+	}
+
+	later := State{Base: &Base{Image: proven.Image}, Start: Position{Run: proven.End}, End: len(l.Runs)}
+	if proven.End == proven.Start.Run {
+		later.Start = proven.Start
+	}
+	latest, ages, err := l.lay(later, false)
+	if err != nil {
+		return err
+	}
+
+	rebuilt, err := sqlite.Rebuild(proven.Image, latest, ages)
+	if isBetter := err == nil && (result.Best != result.Fullest || rebuilt.TornRows > 0); isBetter {
+		result.Best = &State{Base: proven.Base, Start: proven.Start, End: later.End, Image: rebuilt.Image, IsIntact: true, IsRebuilt: true}
+	}
+	return nil
 }
 
 func (l *Log) placeAll(bases []*Base) (all []*placedBase, err error) {
@@ -190,7 +216,7 @@ func (l *Log) idsAt(base *placedBase, end int) (int64, error) {
 func (l *Log) build(c candidate) (*State, error) {
 	s := &State{Base: c.base.Base, Start: c.base.Next, End: c.end}
 	var err error
-	if s.Image, err = l.lay(*s, c.hasNoGap); err != nil {
+	if s.Image, _, err = l.lay(*s, c.hasNoGap); err != nil {
 		return nil, err
 	}
 
@@ -202,7 +228,7 @@ func (l *Log) build(c candidate) (*State, error) {
 
 	// An index has no data of its own, and its pages are the most likely to be outdated: each write changes another one.
 	needsIndexes := err != nil
-	if needsIndexes {
+	if needsIndexes && len(s.Image) <= maxReindexed {
 		checked, err = sqlite.Reindexed(s.Image)
 	}
 	if err == nil && !breaksForeignKeys(checked, s.Base.Image) {
@@ -229,34 +255,42 @@ func (l *Log) rewritesAll(s State, pages int) bool {
 	return len(isWritten) == pages
 }
 
-// lay returns the base with the last version of each page. It reads no other versions.
-func (l *Log) lay(s State, hasNoGap bool) ([]byte, error) {
-	image := slices.Clone(s.Base.Image)
-	isLaid := map[uint64]bool{}
-	for i := s.End - 1; i >= s.Start.Run; i-- {
+// lay returns the base with the last version of each page, and the order of those versions. It reads no others.
+func (l *Log) lay(s State, hasNoGap bool) ([]byte, sqlite.Ages, error) {
+	type version struct {
+		Page
+		file string
+	}
+	last, ages := map[uint64]version{}, sqlite.Ages{}
+	size, age := len(s.Base.Image), 0
+	for i := s.Start.Run; i < s.End; i++ {
 		transactions := l.Runs[i].Transactions
 		if i == s.Start.Run {
 			transactions = transactions[s.Start.Transaction:]
 		}
-		for _, t := range slices.Backward(transactions) {
-			for _, p := range slices.Backward(t.Pages) {
-				if isLaid[p.Number] || p.isBeyondLimit() { // a database with such a page fails its check
-					continue
-				}
-				isLaid[p.Number] = true
-				image = append(image, make([]byte, max(0, int(p.Number)*pageSize-len(image)))...)
-				if err := l.Read(l.Runs[i].File, p, pageOf(image, p.Number)); err != nil {
-					return nil, err
+		for _, t := range transactions {
+			age++
+			for _, p := range t.Pages {
+				if !p.isBeyondLimit() { // a database with such a page fails its check
+					last[p.Number], ages[int64(p.Number)], size = version{p, l.Runs[i].File}, age, max(size, int(p.Number)*pageSize)
 				}
 			}
 		}
 	}
 
+	image := make([]byte, size)
+	copy(image, s.Base.Image)
+	for _, number := range slices.Sorted(maps.Keys(last)) {
+		if err := l.Read(last[number].file, last[number].Page, pageOf(image, number)); err != nil {
+			return nil, nil, err
+		}
+	}
+
 	// Page 1 has the size of the database. If its last version is in a gap, SQLite would not read the pages that were added there.
-	if !hasNoGap && !isLaid[1] && len(image) > len(s.Base.Image) {
+	if !hasNoGap && ages[1] == 0 && len(image) > len(s.Base.Image) {
 		binary.BigEndian.PutUint32(image[28:], uint32(len(image)/pageSize))
 	}
-	return image, nil
+	return image, ages, nil
 }
 
 // breaksForeignKeys reports whether a database has a row without its parent that its base does not have too.

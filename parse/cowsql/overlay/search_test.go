@@ -165,21 +165,3 @@ func TestIndexesAreRebuilt(t *testing.T) {
 	assert.True(t, result.Best.IsReindexed)
 	assert.False(t, result.Best.IsProven)
 }
-
-func TestBrokenStatesAreRefused(t *testing.T) {
-	fill := "INSERT INTO items (name) VALUES (printf('%.3000c', 'x'))"
-	for name, x := range map[string]struct{ missing, later []string }{
-		"a row without its parent":   {[]string{"INSERT INTO parents VALUES (1)"}, []string{"INSERT INTO children VALUES (1)"}},
-		"a page that no entry has":   {[]string{fill, fill, fill}, []string{fill}},
-		"a page that no table links": {[]string{fill, fill}, []string{"INSERT INTO items (name) VALUES ('small')"}},
-	} {
-		r := newRecorder(t)
-		snapshot := r.snapshot()
-		r.run(x.missing...)
-		result := r.search([]*Base{snapshot}, r.run(x.later...))
-
-		assert.False(t, result.Fullest.IsIntact, name)
-		assert.Equal(t, result.Proven, result.Best, name)
-		assert.Equal(t, 1, r.rows(result.Best, "items"), name)
-	}
-}

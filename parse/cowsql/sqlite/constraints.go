@@ -15,7 +15,7 @@ type Violation struct {
 // ForeignKeyViolations returns the violations in a database, sorted by table; nil if it cannot be read.
 func ForeignKeyViolations(image []byte) (found []Violation) {
 	const check = `SELECT DISTINCT "table", parent, rowid FROM pragma_foreign_key_check ORDER BY 1, 2, 3 LIMIT ?`
-	for _, row := range queryCopy(image, check, MaxRows) {
+	for _, row := range queryImage(image, check, MaxRows) {
 		table, _ := row["table"].(string)
 		parent, _ := row["parent"].(string)
 		id, _ := row["rowid"].(int64)
@@ -30,19 +30,16 @@ func ForeignKeyViolations(image []byte) (found []Violation) {
 
 // IsTextColumn reports whether a column is declared as TEXT or VARCHAR.
 func IsTextColumn(image []byte, table, column string) bool {
-	for _, row := range queryCopy(image, "SELECT upper(type) AS type FROM pragma_table_info(?) WHERE name = ?", table, column) {
+	for _, row := range queryImage(image, "SELECT upper(type) AS type FROM pragma_table_info(?) WHERE name = ?", table, column) {
 		declared, _ := row["type"].(string)
 		return strings.Contains(declared, "TEXT") || strings.Contains(declared, "CHAR")
 	}
 	return false
 }
 
-// queryCopy returns the result of a query, nil if it fails.
-func queryCopy(image []byte, text string, args ...any) (rows []Row) {
-	if len(image) < HeaderSize {
-		return nil
-	}
-	err := onCopy(image, func(_ context.Context, c *sql.Conn) (err error) {
+// queryImage returns the result of a query, nil if it fails.
+func queryImage(image []byte, text string, args ...any) (rows []Row) {
+	err := fileOf(image).query(context.Background(), func(_ context.Context, c *sql.Conn) (err error) {
 		rows, err = query(c, text, args...)
 		return err
 	})

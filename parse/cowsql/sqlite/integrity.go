@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"slices"
 	"time"
 
 	"modernc.org/sqlite"
@@ -28,20 +29,24 @@ func CheckIntegrity(ctx context.Context, writes Writes, maxSize int64) error {
 	if err := writes(file.put); err != nil {
 		return err
 	}
-	switch {
-	case file.isTooLarge:
+	if file.isTooLarge {
 		return ErrTooLarge
-	case !file.hasTreePage():
-		return ErrNoDatabase
-	case file.pages[1] == nil:
-		return ErrMalformed
 	}
-	file.pages[1][18], file.pages[1][19] = 1, 1 // it has no WAL of its own
+	return file.check(ctx)
+}
 
-	ctx, cancel := context.WithTimeout(ctx, maxStatementTime*time.Duration(1+file.Size()/maxImage))
-	defer cancel()
-	result, err := file.firstMessage(ctx)
+func (f *pageFile) check(ctx context.Context) error {
+	if !f.hasTreePage() {
+		return ErrNoDatabase
+	}
+
+	var result string
+	err := f.query(ctx, func(ctx context.Context, c *sql.Conn) error {
+		return c.QueryRowContext(ctx, "PRAGMA integrity_check(1)").Scan(&result)
+	})
 	switch {
+	case errors.Is(err, ErrMalformed):
+		return err
 	case isCorruption(err), err == nil && result != "ok":
 		return ErrMalformed
 	case err != nil:
@@ -92,21 +97,46 @@ func (f *pageFile) hasTreePage() bool {
 	return false
 }
 
-// firstMessage returns the first row of the check.
-func (f *pageFile) firstMessage(ctx context.Context) (message string, err error) {
+// fileOf returns a database in memory as a file, without a copy.
+func fileOf(image []byte) *pageFile {
+	f := &pageFile{pages: map[uint64][]byte{}}
+	_ = WritesOf(image)(func(number uint64, page []byte) { // reading memory does not fail
+		f.pages[number], f.pageSize, f.highest = page, int64(len(page)), number
+	})
+	return f
+}
+
+// query hands over a connection that can only read the file, for a limited time.
+func (f *pageFile) query(ctx context.Context, use func(context.Context, *sql.Conn) error) error {
+	if f.pages[1] == nil {
+		return ErrMalformed
+	}
+	f.pages[1] = slices.Clone(f.pages[1])
+	f.pages[1][18], f.pages[1][19] = 1, 1 // it has no WAL of its own
+
 	name, registered, err := vfs.New(f)
 	if err != nil {
-		return "", err
+		return err
 	}
 	defer registered.Close()
 
 	db, err := sql.Open("sqlite", "file:"+f.Name()+"?vfs="+name+"&mode=ro&immutable=1&_pragma=ignore_check_constraints(1)&"+untrustedOptions)
 	if err != nil {
-		return "", err
+		return err
 	}
 	defer db.Close()
-	err = db.QueryRowContext(ctx, "PRAGMA integrity_check(1)").Scan(&message)
-	return message, err
+
+	ctx, cancel := context.WithTimeout(ctx, timeFor(f.Size()))
+	defer cancel()
+	c, err := db.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if _, err := sqlite.Limit(c, sqlite3.SQLITE_LIMIT_LENGTH, maxImage); err != nil {
+		return err
+	}
+	return use(ctx, c)
 }
 
 func (f *pageFile) ReadAt(b []byte, offset int64) (int, error) {

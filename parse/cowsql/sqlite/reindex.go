@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,7 +26,7 @@ func Reindexed(image []byte) ([]byte, error) {
 	wasFree := file.freePages()
 
 	// REINDEX first frees the old pages, and fails on a damaged one. So they are only cut off.
-	for _, row := range queryCopy(image, "SELECT rootpage FROM sqlite_master WHERE type = 'index'") {
+	for _, row := range queryImage(image, "SELECT rootpage FROM sqlite_master WHERE type = 'index'") {
 		number, _ := row["rootpage"].(int64)
 		if root := file.page(number); root != nil && number > 1 {
 			clear(root)
@@ -70,13 +69,12 @@ func (p pages) page(number int64) []byte {
 
 // freePages returns the pages on the freelist, as far as it can be read.
 func (p pages) freePages() map[int64]bool {
-	word := func(b []byte) int64 { return int64(binary.BigEndian.Uint32(b)) }
 	free := map[int64]bool{}
-	for number := word(p.image[freelistOffset:]); p.page(number) != nil && !free[number]; number = word(p.page(number)) {
+	for number := linkIn(p.image[freelistOffset:]); p.page(number) != nil && !free[number]; number = linkIn(p.page(number)) {
 		free[number] = true
 		trunk := p.page(number)
-		for i := range min(word(trunk[4:]), int64(p.size/4-2)) {
-			free[word(trunk[8+4*i:])] = true
+		for i := range min(linkIn(trunk[4:]), int64(p.size/4-2)) {
+			free[linkIn(trunk[8+4*i:])] = true
 		}
 	}
 	return free
@@ -93,7 +91,7 @@ func (p pages) free(number int64) {
 
 // reindex fills the indexes, and returns the pages that nothing refers to.
 func (p *pages) reindex() (unused []int64, err error) {
-	err = onCopy(p.image, func(ctx context.Context, c *sql.Conn) error {
+	err = onCopy(p.image, func(ctx context.Context, c *sql.Conn) (err error) {
 		if _, err := c.ExecContext(ctx, "PRAGMA query_only(0); PRAGMA ignore_check_constraints(1); REINDEX"); err != nil {
 			return err
 		}
@@ -110,14 +108,8 @@ func (p *pages) reindex() (unused []int64, err error) {
 			}
 		}
 
-		return c.Raw(func(driver any) (err error) {
-			serializer, ok := driver.(interface{ Serialize() ([]byte, error) })
-			if !ok {
-				return errors.ErrUnsupported
-			}
-			p.image, err = serializer.Serialize()
-			return err
-		})
+		p.image, err = serialize(c)
+		return err
 	})
 	return unused, err
 }

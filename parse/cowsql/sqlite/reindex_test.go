@@ -59,3 +59,18 @@ func FuzzReindexed(f *testing.F) {
 		}
 	})
 }
+
+func FuzzRebuild(f *testing.F) {
+	intact := indexedDatabase(f)
+	f.Add(intact)
+	f.Fuzz(func(t *testing.T, latest []byte) {
+		ages := Ages{}
+		for number := range len(latest) / 512 {
+			ages[int64(number+1)] = 1 + number%3
+		}
+		if r, err := Rebuild(intact, latest, ages); err == nil {
+			_, err := Checkpointed(r.Image, nil)
+			assert.NoError(t, err)
+		}
+	})
+}

@@ -19,7 +19,7 @@ import (
 const (
 	MaxRows  = 4096
 	maxValue = 64 << 10 // bytes
-	maxImage = 64 << 20 // bytes of a database with its WAL
+	maxImage = 64 << 20 // bytes of one value of a whole database
 )
 
 // A Row has the values of a row by the names of their columns: nil, int64,
@@ -75,7 +75,7 @@ func withWAL(name string, main, wal []byte) ([]byte, []parse.Damage) {
 	w, _ := ReadWAL(bytes.NewReader(wal), name+"-wal", 0, int64(len(wal)), func(f Frame, page []byte) error { // reading memory does not fail
 		pending[f.Page] = bytes.Clone(page)
 		size := int64(f.Commit) * int64(len(page))
-		if size == 0 || size > maxImage {
+		if size == 0 || size > MaxSize {
 			return nil
 		}
 		image = append(image, make([]byte, max(0, size-int64(len(image))))...)[:size]

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // RowID is the key under which Scan gives the rowid of a row. It is absent for a table without one.
@@ -15,16 +16,20 @@ const minCellSize = 4
 
 // Scan calls visit for every row of the ordinary tables of a database. It continues with the next table after damage,
 // and returns all errors. Like ReadTables it evaluates nothing of the schema.
-func Scan(image []byte, visit func(table string, row Row)) error {
+func Scan(image []byte, visit func(table string, row Row), skipped ...string) error {
 	if len(image) < HeaderSize {
 		return errors.New("there is no database")
 	}
-	return onCopy(image, func(ctx context.Context, c *sql.Conn) error {
+	return fileOf(image).query(context.Background(), func(ctx context.Context, c *sql.Conn) error {
 		tables, err := query(c, "SELECT +name AS name FROM sqlite_master WHERE type = 'table' AND rootpage > 1")
 		errs := []error{err}
 		rowsLeft := len(image) / minCellSize // damaged pages can form a cycle
 		for _, t := range tables {
 			table, _ := t["name"].(string)
+			if slices.Contains(skipped, table) {
+				continue
+			}
+
 			columns, err := storedColumns(c, table)
 			if err != nil {
 				errs = append(errs, err)

@@ -31,7 +31,8 @@ type Cell struct {
 	Size  int64  // of the whole record, with its overflow pages
 	Local []byte // the start of the record
 
-	columns []string
+	overflow int64 // the first page with the rest, 0 if there is none
+	columns  []string
 }
 
 // ErrNoTable says that page 1 does not define a table.
@@ -146,7 +147,12 @@ func eachCell(page []byte, offset, usable int, visit func(Cell)) (isIntact bool)
 			isIntact = false
 			continue
 		}
-		visit(Cell{RowID: rowID, Size: size, Local: rest[:localSize(int(size), usable)]})
+
+		c := Cell{RowID: rowID, Size: size, Local: rest[:localSize(int(size), usable)]}
+		if link := rest[len(c.Local):]; int64(len(c.Local)) < size && len(link) >= 4 {
+			c.overflow = linkIn(link)
+		}
+		visit(c)
 	}
 	return isIntact
 }

@@ -12,11 +12,15 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 )
 
-// MaxSize is the size in bytes of the largest database, with its WAL, that Checkpointed takes.
-const MaxSize = maxImage
+// MaxSize is the size in bytes of the largest database, with its WAL, that Checkpointed takes. SQLite changes none in memory
+// that is larger (sqlite/sqlite src/sqliteInt.h SQLITE_MEMDB_DEFAULT_MAXSIZE).
+const MaxSize = 1 << 30
 
 // maxStatementTime ends statements that run the triggers or constraints of a hostile database.
 const maxStatementTime = 30 * time.Second
+
+// timeFor returns how long the statements on a database of a size may take.
+func timeFor(size int64) time.Duration { return maxStatementTime * time.Duration(1+size/maxImage) }
 
 // Checkpointed returns a database as one file in WAL mode, with the committed frames of
 // its WAL. The error says why it is no intact database.
@@ -42,7 +46,7 @@ func Checkpointed(main, wal []byte) ([]byte, error) {
 	image = image[:pages*int(h.PageSize)]
 	binary.BigEndian.PutUint32(image[28:], uint32(pages))
 	binary.BigEndian.PutUint32(image[92:], h.ChangeCounter)
-	err := CheckIntegrity(context.Background(), WritesOf(image), MaxSize)
+	err := fileOf(image).check(context.Background())
 	image[18], image[19] = 2, 2
 	return image, err
 }
@@ -74,7 +78,7 @@ func Try(image []byte, statements []string, tables ...string) (map[string][]Row,
 func onCopy(image []byte, use func(context.Context, *sql.Conn) error) error {
 	image = append([]byte(nil), image...)
 	image[18], image[19] = 1, 1 // a copy in memory has no WAL of its own
-	ctx, cancel := context.WithTimeout(context.Background(), maxStatementTime)
+	ctx, cancel := context.WithTimeout(context.Background(), timeFor(int64(len(image))))
 	defer cancel()
 	return inMemory(image, func(c *sql.Conn) error {
 		if _, err := sqlite.Limit(c, sqlite3.SQLITE_LIMIT_LENGTH, maxImage); err != nil {
@@ -82,4 +86,17 @@ func onCopy(image []byte, use func(context.Context, *sql.Conn) error) error {
 		}
 		return use(ctx, c)
 	})
+}
+
+// serialize returns the database of a connection in memory.
+func serialize(c *sql.Conn) (image []byte, err error) {
+	err = c.Raw(func(driver any) (err error) {
+		serializer, ok := driver.(interface{ Serialize() ([]byte, error) })
+		if !ok {
+			return errors.ErrUnsupported
+		}
+		image, err = serializer.Serialize()
+		return err
+	})
+	return image, err
 }
