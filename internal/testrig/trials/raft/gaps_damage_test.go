@@ -45,7 +45,9 @@ func (g *gapTrial) damage() string {
 	kind := pick(g.random, "gap after the snapshot", "gap after the snapshot", "gap in the log", "gap in the log", "no snapshot", "no snapshot, and a gap")
 	g.totals["damage: "+kind]++
 	story := kind
+	g.gapLength = length
 	if strings.HasPrefix(kind, "no snapshot") {
+		g.gapLength = 0
 		g.removeEntries(1, newest-100) // as the server does in a longer life
 		for _, s := range snapshots {
 			require.NoError(g, os.Remove(g.inRaftDir(s.File)))

@@ -5,7 +5,6 @@ package raft
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -19,56 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// An incusServer stores each key as a profile, with its value both in the description and in a setting.
-type incusServer struct{ *site }
-
-func (s incusServer) home() string  { return filepath.Clean(s.first.Path(s.cluster.DatabaseDir())) }
-func (incusServer) raftDir() string { return "global" }
-
-func (incusServer) query() string {
-	return "SELECT name, iif(description = value, value, 'torn') FROM profiles LEFT JOIN profiles_config ON profile_id = profiles.id"
-}
-
-func (s incusServer) start() (log string, isUp bool) {
-	const script = `systemctl reset-failed; rm -f /var/log/incus/incusd.log; systemctl start --no-block incus.service
-		incus admin waitready --timeout=40 >/dev/null 2>&1 & waiter=$!
-		while kill -0 $waiter 2>/dev/null; do
-			case $(systemctl show -p ExecMainCode --value incus.service) in 0) sleep 0.2 ;; *) kill $waiter; break ;; esac
-		done
-		wait $waiter && echo up || cat /var/log/incus/incusd.log || true`
-	log, err := s.first.Output(s.Context(), script)
-	require.NoError(s, err)
-	return log, strings.TrimSpace(log) == "up"
-}
-
-func (s incusServer) stop() { s.run(stopUnits) }
-func (s incusServer) kill() { s.run(killDaemon) }
-
-func (s incusServer) put(key, value string, exists bool) string {
-	profile := map[string]any{"name": key, "description": value, "config": map[string]string{"user.value": value}}
-	method, url := http.MethodPost, "/1.0/profiles"
-	switch {
-	case value == "":
-		method, url = http.MethodDelete, url+"/"+key
-	case exists:
-		method, url = http.MethodPut, url+"/"+key
-	}
-	require.NoError(s, s.cluster.Request(s.Context(), s.first, method, url, profile, nil))
-	return value
-}
-
-func (s incusServer) values(ledger) (map[string]string, error) {
-	rows, err := s.cluster.SQL(s.Context(), s.first, s.query())
-	if err != nil {
-		return nil, err
-	}
-	values := map[string]string{}
-	for _, row := range rows[0] {
-		values[fmt.Sprint(row[0])] = fmt.Sprint(row[1])
-	}
-	return values, nil
-}
-
 // A demoServer is one dqlite-demo. It cannot delete a key.
 type demoServer struct {
 	*demo
@@ -77,6 +26,9 @@ type demoServer struct {
 }
 
 func (s demoServer) home() string  { return filepath.Join(s.dir, "data", s.address) }
+func (demoServer) kinds() string   { return "k" }
+func (demoServer) saveStorage()    {}
+func (demoServer) resetStorage()   {}
 func (demoServer) raftDir() string { return "." }
 func (demoServer) query() string   { return "SELECT key, value FROM model" }
 
@@ -128,14 +80,19 @@ func (s demoServer) call(method, key, value string) (string, error) {
 	return strings.TrimSpace(string(body)), err
 }
 
-func (s demoServer) put(key, value string, _ bool) string {
+// put gives one value in eight the size of a Kubernetes object, which needs overflow pages.
+func (s demoServer) put(key, value string, _ bool) (ledger, error) {
 	if value == "" {
 		value = "deleted"
+	} else if len(value)%8 == 0 {
+		value = strings.Repeat(value, 6000/len(value))
 	}
+
 	body, err := s.call(http.MethodPut, key, value)
-	require.NoError(s, err)
-	require.Equal(s, "done", body)
-	return value
+	if err == nil && body != "done" {
+		err = errors.New(body)
+	}
+	return ledger{key: value}, err
 }
 
 func (s demoServer) values(keys ledger) (map[string]string, error) {

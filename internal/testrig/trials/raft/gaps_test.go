@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/postmortem"
 	"github.com/lastwrite/lastwrite/internal/testrig/testhost"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql"
 )
 
 var (
@@ -51,11 +53,14 @@ type singleServer interface {
 	home() string    // the directory that is analyzed
 	raftDir() string // relative to it
 	query() string   // returns the keys and their values
+	kinds() string   // the first letters of keys
 
 	start() (log string, isUp bool)
 	stop()
 	kill()
-	put(key, value string, exists bool) (stored string)
+	saveStorage() // what lies outside the database
+	resetStorage()
+	put(key, value string, exists bool) (stored ledger, err error)
 	values(keys ledger) (map[string]string, error)
 }
 
@@ -68,6 +73,8 @@ type gapTrial struct {
 	scratch string
 	ledger  ledger
 	keys    []string
+
+	gapLength uint64 // of the last damage; 0 if that has removed the snapshots
 }
 
 func TestGapsInIncus(t *testing.T) {
@@ -93,14 +100,16 @@ func TestGapsInDemo(t *testing.T) {
 func (g *gapTrial) run() {
 	g.ledger = ledger{}
 	g.mustStart()
-	g.write(1050) // enough for a snapshot
+	for len(g.namesOf(cowsql.KindSnapshotData)) == 0 {
+		g.write(50)
+	}
 
 	var outcomes []gapOutcome
 	for i := 0; i < *gapCount && g.hasTime(); i++ {
 		if i%damagesOfOneCrash == 0 {
 			g.writeAndCrash(i > 0)
 		}
-		g.replace(g.server.home(), g.path("crashed"))
+		g.returnToCrash()
 		o := gapOutcome{story: fmt.Sprintf("%d: %s; %s", i, g.damage(), g.afterwards()), dir: g.path(fmt.Sprint(i, "/server")), ledger: maps.Clone(g.ledger)}
 		g.replace(o.dir, g.server.home())
 		g.recoverServer(&o)
@@ -133,22 +142,30 @@ func (g *gapTrial) replace(target, source string) {
 	require.NoError(g, testhost.Copy(g.Context(), source, target))
 }
 
+func (g *gapTrial) returnToCrash() {
+	g.replace(g.server.home(), g.path("crashed"))
+	g.server.resetStorage()
+}
+
 func (g *gapTrial) mustStart() {
 	log, isUp := g.server.start()
 	require.True(g, isUp, log)
 }
 
-// write creates keys, and changes or deletes one in five.
+// write creates keys. Every second write changes or deletes one.
 func (g *gapTrial) write(count int) {
 	for range count {
-		key, value := fmt.Sprintf("k%08x", g.random.Uint32()), fmt.Sprint(g.random.Uint32(), strings.Repeat("x", g.random.IntN(100)))
-		if len(g.keys) > 0 && g.random.IntN(5) == 0 {
-			key, value = pick(g.random, g.keys...), pick(g.random, value, value, "")
+		kind := pick(g.random, []byte(g.server.kinds())...)
+		key, value := fmt.Sprintf("%c%08x", kind, g.random.Uint32()), fmt.Sprint(g.random.Uint32(), strings.Repeat("x", g.random.IntN(100)))
+		if len(g.keys) > 0 && g.random.IntN(2) == 0 {
+			key, value = pick(g.random, g.keys...), pick(g.random, value, value, value, "")
 		} else {
 			g.keys = append(g.keys, key)
 		}
 		if g.ledger[key] != value {
-			g.ledger[key] = g.server.put(key, value, g.ledger[key] != "")
+			stored, err := g.server.put(key, value, g.ledger[key] != "")
+			require.NoError(g, err)
+			maps.Copy(g.ledger, stored)
 		}
 	}
 }
@@ -156,23 +173,24 @@ func (g *gapTrial) write(count int) {
 // writeAndCrash continues the server's life with two clean stops, and saves what a crash then leaves.
 func (g *gapTrial) writeAndCrash(isDown bool) {
 	if isDown {
-		g.replace(g.server.home(), g.path("crashed"))
+		g.returnToCrash()
 		g.mustStart()
 	}
-	g.write(20 + g.random.IntN(100))
+	g.write(10 + g.random.IntN(40))
 	g.server.stop()
 	g.replace(g.path("earlier"), g.server.home())
 
 	g.mustStart()
-	g.write(100 + g.random.IntN(250))
+	g.write(40 + g.random.IntN(100))
 	g.server.stop()
 
 	for range 1 + g.random.IntN(2) {
 		g.mustStart()
-		g.write(20 + g.random.IntN(100))
+		g.write(10 + g.random.IntN(40))
 		g.server.kill()
 	}
 	g.replace(g.path("crashed"), g.server.home())
+	g.server.saveStorage()
 }
 
 // rejectedSegment finds the file in the messages of a start that meets a gap.
@@ -230,22 +248,32 @@ func (g *gapTrial) recoverServer(o *gapOutcome) {
 	g.Logf("%s: lost %d of %d; %s (%s)", o.story, o.lost, len(o.ledger), first.ID, c.Answer.Loses.Text)
 	o.holds = assert.False(g, c.Answer.Loses.Kind == analyze.LosesNothing && o.lost > 0, "%s: %s", o.story, c.Answer.Loses.Text) && o.holds
 	g.count("this program", c, repaired, o.lost)
+	g.totals["keys"] += len(o.ledger)
+	if g.gapLength > 0 && g.gapLength <= 10 {
+		g.totals["gaps of up to 10 entries"]++
+		g.totals["gaps of up to 10 entries without a loss"] += 1 - min(o.lost, 1)
+	}
 	if c.Answer.Kind == analyze.Choose {
 		g.totals["choices"]++
 		g.totals["choices whose first option lacks writes"] += min(o.lost, 1)
 	}
 }
 
-// compare reports whether neither the brute-force search nor an earlier release keeps more.
+// compare reports whether neither the brute-force search, nor the repair by rows, nor an earlier release keeps more.
 func (g *gapTrial) compare(o gapOutcome) bool {
 	best := bestByBruteForce(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger)
 	holds := assert.LessOrEqual(g, o.lost, best, "%s: the brute-force search keeps more", o.story)
 	g.totals["brute force: writes lost"] += best
 
+	byRows := min(best, lostByRowRepair(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger))
+	holds = assert.LessOrEqual(g, o.lost, byRows, "%s: the repair by rows keeps more", o.story) && holds
+	g.totals["repair by rows: writes lost"] += byRows
+	g.totals["repair by rows: damages without a loss"] += 1 - min(byRows, 1)
+
 	for program := range strings.FieldsFuncSeq(*released, func(r rune) bool { return r == ',' }) {
 		earlier, repaired := g.repair(program, o.dir)
 		lost := g.lostInCopy(repaired, o.ledger)
-		g.Logf("%s: lost %d, brute force %d, %s %d", o.story, o.lost, best, filepath.Base(program), lost)
+		g.Logf("%s: lost %d, brute force %d, by rows %d, %s %d", o.story, o.lost, best, byRows, filepath.Base(program), lost)
 		holds = assert.LessOrEqual(g, o.lost, lost, "%s: %s keeps more", o.story, program) && holds
 		g.count(filepath.Base(program), earlier, repaired, lost)
 		if lost > best {
@@ -299,27 +327,51 @@ func (g *gapTrial) repair(program, in string) (c analyze.Cluster, repaired strin
 	return c, strings.TrimSuffix(filepath.Dir(metadata[0]), strings.TrimSuffix("/"+g.server.raftDir(), "/."))
 }
 
-// serve starts the real server on a directory, which then has to be read, take a write, and be read again after a restart.
+// serve starts the real server on a directory, which then has to be read, take writes, and be read again after a restart.
 func (g *gapTrial) serve(dir, story string) (lost int, isServed bool) {
 	g.replace(filepath.Join(g.server.home(), g.server.raftDir()), filepath.Join(dir, g.server.raftDir()))
 	defer g.server.kill()
 
+	expected := maps.Clone(g.ledger)
 	for _, isRestart := range []bool{false, true} {
 		log, isUp := g.server.start()
 		if !assert.True(g, isUp, "%s: the server does not start: %s", story, log) {
 			return len(g.ledger), false
 		}
 		values, err := g.server.values(g.ledger)
+		if lost = max(lost, expected.lostIn(values)); err == nil && !isRestart {
+			err = g.use(values, expected)
+			g.server.kill()
+		}
 		if !assert.NoError(g, err, story) {
 			return len(g.ledger), false
-		}
-		if lost = max(lost, g.ledger.lostIn(values)); !isRestart {
-			g.server.put("after", "the repair", false)
-			g.server.kill()
 		}
 	}
 	g.totals["states that the real server served"]++
 	return lost, true
+}
+
+// use creates an object of each kind, and changes and deletes some that the server has. Those with wrong values come first.
+func (g *gapTrial) use(values map[string]string, expected ledger) error {
+	present := lists.Where(g.keys, func(key string) bool { return values[key] != "" })
+	wrong := lists.Where(present, func(key string) bool { return values[key] != expected[key] })
+	keys := slices.Concat(wrong[:min(len(wrong), 4)], present[max(0, len(present)-4):])
+	for _, kind := range slices.Compact([]byte(g.server.kinds())) {
+		keys = append(keys, string(kind)+"after")
+	}
+
+	for _, key := range lists.Distinct(keys, strings.Clone) {
+		for i, value := range []string{"after the repair", ""} {
+			stored, err := g.server.put(key, value, values[key] != "" || i > 0)
+			if err != nil {
+				return err
+			}
+			if _, isKnown := expected[key]; isKnown {
+				maps.Copy(expected, stored)
+			}
+		}
+	}
+	return nil
 }
 
 // lostInCopy counts the loss in the directory of an earlier release without a server. A malformed database loses all.
