@@ -52,6 +52,7 @@ const (
 	ObjectDisappears ObjectEffect = "disappears"
 	ObjectReverts    ObjectEffect = "reverts" // it loses changes
 	ObjectReturns    ObjectEffect = "returns" // its deletion is lost
+	ObjectIsDoubted  ObjectEffect = "doubted" // some of its rows are from before a gap, in place of damaged ones
 )
 
 // An ObjectLoss is a part of a plan's loss in the terms of the application. It is a lower bound: destroyed entries show nothing.

@@ -99,10 +99,12 @@ type Options struct {
 	Rows RowReader
 }
 
-// A DatabaseFile is an SQLite file that the operator provides.
+// A DatabaseFile is an SQLite file that the operator provides, or a directory of such files.
 type DatabaseFile struct {
 	Name      string // as the report calls it
 	Main, WAL []byte // WAL is nil if there is none
+
+	Files map[string]*DatabaseFile // of a directory, by the names of their databases; otherwise nil
 }
 
 // A Take consumes one file during the single sequential pass over an input.

@@ -81,7 +81,7 @@ func (s assembly) procedure(commands []analyze.Command) analyze.Procedure {
 	p := analyze.Procedure{Commands: slices.Clone(commands), Never: slices.Concat(s.plan.Never, s.cluster.Never)}
 	p.Warnings = lists.Where(s.plan.Warnings, func(text string) bool { return text != s.plan.WayOut })
 	if s.plan.WayOut != "" || len(s.plan.Fates) > 0 && slices.ContainsFunc(commands, isStart) {
-		p.WayOut = cmp.Or(s.plan.WayOut, recovery.UsualWayOut(s.cluster, commands))
+		p.WayOut = cmp.Or(s.plan.WayOut, recovery.UsualWayOut(s.cluster))
 	}
 
 	// A restore keeps the old data aside, so that even its starts can be undone.

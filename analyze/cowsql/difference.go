@@ -29,7 +29,10 @@ func (System) Compare(ctx context.Context, x, y *analyze.Node, limit int) (*anal
 		s.RebuiltAt, s.RebuiltFrom = rebuilt.index, rebuilt.source
 	}
 	rebuilt = cmp.Or(rebuilt, findRebuild(b, a))
-	if x.Judged != y.Judged && rebuilt == nil && !isEarlierStateOf(a, b) && !isEarlierStateOf(b, a) {
+
+	// Each copy of a single server is judged by itself.
+	areRelated := x.Judged == y.Judged || state.Related(state.NewCard(x), state.NewCard(y))
+	if !areRelated && rebuilt == nil && !isEarlierStateOf(a, b) && !isEarlierStateOf(b, a) {
 		s.History, s.Reason = analyze.Foreign, fmt.Sprintf("%s and %s belong to different clusters", x.Name, y.Name)
 		d.Sections = append(d.Sections, s)
 		return d, nil

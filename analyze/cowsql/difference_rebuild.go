@@ -23,11 +23,14 @@ func findRebuild(earlier, later *state.Model) *rebuild {
 		if !s.IsImported() {
 			continue
 		}
-		if !s.Readable() || len(s.Data.Snapshot.Databases) != 1 || earlier.File(s.Data.Name.File) != nil {
+		if !s.Readable() || len(s.Data.Snapshot.Databases) == 0 || earlier.File(s.Data.Name.File) != nil {
 			return nil
 		}
 
-		sum := state.ContentSum(s.Data.Snapshot.Databases[0].PageCRC)
+		var sum uint64
+		for _, d := range s.Data.Snapshot.Databases {
+			sum += state.ContentSum(d.PageCRC)
+		}
 		found := lists.First(earlier.Summary.Found, func(s state.FoundState) bool { return s.Sum == sum })
 		switch {
 		case needsDumpWith(earlier, sum), hasDatedDump(earlier, s) && isEarlierStateOf(earlier, later):

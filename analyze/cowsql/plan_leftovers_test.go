@@ -96,6 +96,7 @@ func TestUnusableEntriesOfAnotherSourceMakeTheLossUnknown(t *testing.T) {
 	delete(shortened, dumpSegment)
 
 	found := analyzetest.Nodes{"n": withSibling(shortened, withGap, "global.old")}.Run(t, systems.All(), analyze.Options{})
-	require.Equal(t, "global", bestSource(found[0]))
-	assert.Contains(t, found[0].Plans[0].Unproven, "global.old has later entries")
+	assert.Contains(t, found[0].Plans[0].Unproven, "rebuilt from its readable rows")
+	own := lists.First(found[0].Plans, func(p analyze.Plan) bool { return p.ID == "use-global" })
+	assert.Contains(t, own.Unproven, "global.old has later entries")
 }

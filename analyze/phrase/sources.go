@@ -37,6 +37,7 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 	shown := lists.Where(c.ObjectLosses, func(l analyze.ObjectLoss) bool { return slices.Contains(plans, l.Plan) })
 	headings := map[analyze.ObjectEffect]string{
 		analyze.ObjectDisappears: "missing afterwards", analyze.ObjectReverts: "back to an earlier state", analyze.ObjectReturns: "no longer deleted",
+		analyze.ObjectIsDoubted: "possibly outdated",
 	}
 	isStillRunning := c.Answer.Kind == analyze.Wait && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Running })
 	if isStillRunning { // the repair is yet to come

@@ -43,6 +43,7 @@ func checkClusterCertificate(g *state.Group, w *state.Member) (found check.Probl
 				"cluster.crt differs from the certificate on %s (%s). Members accept only their own certificate, so %s cannot communicate with them.",
 				from.Name(), from.Layout.ClusterCertificate()[:12], m.Name())
 			p.Evidence = append(p.Evidence, unloadable...)
+			p.Lead = "The cluster certificate of " + m.Name() + " is not that of " + from.Name() + ", so the members refuse each other."
 		}
 		task := fmt.Sprintf("Stop the service, and copy cluster.crt and cluster.key of %s into %s.", from.Name(), path.Dir(m.Live(h, c.File)))
 		fix := do.Run{Text: analyze.Task(task), Why: "the other members reject a different certificate" + recovery.StopAdvice(m.Node)}.With(step.Edits).On(h)

@@ -47,6 +47,7 @@ func checkTrustStore(g *state.Group, _ *state.Member) (found check.Problems) {
 			found = append(found, p)
 			continue
 		}
+		p.Lead = "The trust store of " + m.Name() + " lists no other member, so it refuses them."
 		task := fmt.Sprintf("Copy all files in the truststore directory of %s into %s.", source, m.Live(h, trustStore(m)))
 		restore := do.Run{Text: analyze.Task(task),
 			Why: "restore the trust store. The daemon rejects members that are not in the trust store"}.With(step.Edits).On(h)

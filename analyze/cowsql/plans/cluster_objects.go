@@ -5,6 +5,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
@@ -18,6 +19,13 @@ func ObjectLosses(g *state.Group, plans []analyze.Plan) (all []analyze.ObjectLos
 	states := objectStates{}
 	for _, p := range plans {
 		base := g.Member(p.Base)
+		if found := foundStateOf(g, &plan.Draft{ID: p.ID, Base: p.Base}); found != nil && found.IsRebuilt {
+			effects := objectEffects{}
+			effects.addRebuilt(found)
+			all = append(all, effects.grouped(p.ID)...)
+			continue
+		}
+
 		losses := lists.Where(p.Loses, func(l analyze.Loss) bool { return l.From > 0 && !l.Uncommitted && !l.Unextractable })
 		if base == nil || len(losses) == 0 || g.Options.Database != nil || g.Torn != nil {
 			continue

@@ -2,11 +2,11 @@ package plans
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"github.com/lastwrite/lastwrite/analyze/audit"
 	"io/fs"
+	"slices"
 
 	"github.com/pierrec/lz4/v4"
 
@@ -22,10 +22,36 @@ import (
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
-// draftFromDatabase makes an SQLite file the database of all members: the only snapshot of
-// their directories, after the end of every log and in a new term. source names the file.
-func draftFromDatabase(g *state.Group, id string, w *state.Member, source string, main, wal []byte) (plan.Draft, error) {
-	data, err := encodeSnapshot(g, w, main, wal)
+// draftFromDatabase makes SQLite files the databases of all members: the only snapshot of their directories, after the end
+// of every log and in a new term.
+func draftFromDatabase(g *state.Group, id string, w *state.Member, f *analyze.DatabaseFile) (plan.Draft, error) {
+	names := w.DatabaseNames()
+	if len(names) == 0 || len(names) > 1 && f.Files == nil {
+		return plan.Draft{}, fmt.Errorf("%s has %s; pass a directory with a file for each, as lastwrite extract writes it", w.Name(), prose.Count(len(names), "database"))
+	}
+
+	var databases []state.Database
+	for _, name := range names {
+		file := f
+		if f.Files != nil {
+			file = f.Files[name]
+		}
+		if file == nil { // it would be lost
+			return plan.Draft{}, fmt.Errorf("it has no SQLite file named %s", name)
+		}
+
+		image, err := sqlite.Checkpointed(file.Main, file.WAL)
+		if err != nil {
+			return plan.Draft{}, fmt.Errorf("%s%w", prose.If(file != f, "%s: ", file.Name), err)
+		}
+		databases = append(databases, state.Database{Name: name, Image: image})
+	}
+	return draftFromIntact(g, id, w, f.Name, databases)
+}
+
+// draftFromIntact is draftFromDatabase for all databases of w, which have passed their checks.
+func draftFromIntact(g *state.Group, id string, w *state.Member, source string, databases []state.Database) (plan.Draft, error) {
+	data, err := encodeSnapshot(g, w, databases)
 	if err != nil {
 		return plan.Draft{}, err
 	}
@@ -69,40 +95,46 @@ func draftFromSnapshot(g *state.Group, id string, w *state.Member, source string
 	return p, nil
 }
 
-// encodeSnapshot returns the data file of a snapshot with an SQLite file as the only database of w.
-func encodeSnapshot(g *state.Group, w *state.Member, main, wal []byte) ([]byte, error) {
-	name := state.GlobalDatabase
-	switch databases := w.Node.Facts.(*state.Facts).Databases; {
-	case len(databases) == 1:
-		name = databases[0].Name
-	case !w.IsIncusOrLXD():
-		return nil, fmt.Errorf("%s has %s, and exactly one can be replaced", w.Name(), prose.Count(len(databases), "database"))
-	}
-	image, err := sqlite.Checkpointed(main, wal)
-	if err != nil {
-		return nil, err
-	}
-	if h, _ := sqlite.ReadHeader(image, "", 0); h.PageSize != ondisk.ServerPage {
-		return nil, fmt.Errorf("its pages have %d bytes, and the servers need %d", h.PageSize, ondisk.ServerPage)
-	}
-	if w.IsIncusOrLXD() {
-		if tables, _ := sqlite.ReadTables(name, image, nil, "schema", "nodes"); len(tables["schema"]) == 0 || len(tables["nodes"]) == 0 {
-			return nil, errors.New("it is not a global database: the schema and nodes tables must have rows")
+// encodeSnapshot returns the data file of a snapshot with the databases of w.
+func encodeSnapshot(g *state.Group, w *state.Member, databases []state.Database) ([]byte, error) {
+	parts := [][]byte{state.SnapshotHeader(len(databases))}
+	size := len(parts[0])
+	for _, d := range databases {
+		if err := checkForServer(w, d); err != nil {
+			return nil, err
 		}
+		header := state.DatabaseHeader(d.Name, int64(len(d.Image)), 0)
+		parts, size = append(parts, header, d.Image), size+len(header)+len(d.Image)
 	}
-	word := binary.LittleEndian.AppendUint64
-	data := append(word(word(state.SnapshotPrefix(name), uint64(len(image))), 0), image...) // no WAL
 	if im, _ := ondisk.ImplementationNamed(server(g, w)); !im.LZ4Only {
-		return data, nil
+		return slices.Concat(parts...), nil
 	}
+
 	var frame bytes.Buffer
 	z := lz4.NewWriter(&frame)
-	if err := z.Apply(lz4.SizeOption(uint64(len(data))), lz4.BlockSizeOption(lz4.Block64Kb)); err != nil {
-		return nil, err
+	err := z.Apply(lz4.SizeOption(uint64(size)), lz4.BlockSizeOption(lz4.Block64Kb))
+	for _, part := range parts {
+		if err == nil {
+			_, err = z.Write(part)
+		}
 	}
-	_, err = z.Write(data)
 	err = errors.Join(err, z.Close())
 	return frame.Bytes(), err
+}
+
+// checkForServer says why the server of w cannot use an intact database.
+func checkForServer(w *state.Member, d state.Database) error {
+	if h, _ := sqlite.ReadHeader(d.Image, "", 0); h.PageSize != ondisk.ServerPage {
+		return fmt.Errorf("its pages have %d bytes, and the servers need %d", h.PageSize, ondisk.ServerPage)
+	}
+	if !w.IsIncusOrLXD() {
+		return nil
+	}
+
+	if tables, _ := sqlite.ReadTables(d.Name, d.Image, nil, "schema", "nodes"); len(tables["schema"]) == 0 || len(tables["nodes"]) == 0 {
+		return errors.New("it is not a global database: the schema and nodes tables must have rows")
+	}
+	return nil
 }
 
 // withDump puts the plan that restores a newer db.bin before the others. The operator
@@ -176,7 +208,7 @@ func draftFromDump(g *state.Group, w, m *state.Member) (plan.Draft, error) {
 	} else if err != nil {
 		return plan.Draft{}, err
 	}
-	return draftFromDatabase(g, "restore-dump", w, source, main, wal)
+	return draftFromDatabase(g, "restore-dump", w, &analyze.DatabaseFile{Name: source, Main: main, WAL: wal})
 }
 
 // draftWithoutData is draftFromDatabase for a bundle. repair.New refuses such a plan.
@@ -200,7 +232,7 @@ func bundledDump(m *state.Member) *state.Dump {
 	if wal, err := fs.Stat(m.FS, m.Path(m.DumpName()+"-wal")); err == nil {
 		d.WALSize = wal.Size()
 	}
-	if max(d.Size, d.WALSize) > sqlite.MaxSize { // no such file was checked, and the sizes decide the number of parts
+	if max(d.Size, d.WALSize) > state.MaxImage { // no such file was checked, and the sizes decide the number of parts
 		return nil
 	}
 	return d
@@ -208,7 +240,7 @@ func bundledDump(m *state.Member) *state.Dump {
 
 // draftFromOperator is the only plan if the operator names a file as the database.
 func draftFromOperator(g *state.Group, w *state.Member, f *analyze.DatabaseFile) plan.Draft {
-	p, err := draftFromDatabase(g, "restore-database", w, f.Name, f.Main, f.WAL)
+	p, err := draftFromDatabase(g, "restore-database", w, f)
 	if err != nil {
 		return cannotRestore(f.Name+" cannot be used as the database", err)
 	}

@@ -26,10 +26,14 @@ func withFoundStates(g *state.Group, others []plan.Draft) []plan.Draft {
 	}
 	states, err := w.FindStates(donorsOf(g, w))
 	if !w.Kept {
-		if err != nil && len(others) > 0 {
+		w.Summary.Found = addingStates(g, w, states, others)
+		w.Summary.Unsearched = prose.If(state.IsLimitOfSearch(err), "%v", err)
+		if err != nil && !state.IsLimitOfSearch(err) && len(others) > 0 {
 			others[0].Warnings = append(others[0].Warnings, "The files were not searched for a later state: "+err.Error()+".")
 		}
-		w.Summary.Found = addingStates(g, w, states, others)
+	}
+	if w.Summary.Unsearched != "" && len(others) > 0 {
+		others[0].Title.Suffix += ". The files were not searched for a later state, because " + w.Summary.Unsearched
 	}
 
 	var better, smaller []plan.Draft
@@ -39,7 +43,7 @@ func withFoundStates(g *state.Group, others []plan.Draft) []plan.Draft {
 		}
 
 		// The files of a bundle have content only if "collect --data" has fetched them.
-		found.Image = lists.First(states, func(s state.FoundState) bool { return s.Sum == found.Sum }).Image
+		found.Databases = lists.First(states, func(s state.FoundState) bool { return s.Sum == found.Sum }).Databases
 		switch d, err := draftFromFound(g, foundIDs[i], w, found); {
 		case err != nil: // no file lists the members, or the database is not one of this product
 		case found.IsSmaller:
@@ -177,10 +181,10 @@ func foundStateOf(g *state.Group, d *plan.Draft) *state.FoundState {
 
 // draftFromFound makes a state of the search the database of all members.
 func draftFromFound(g *state.Group, id string, w *state.Member, found state.FoundState) (p plan.Draft, err error) {
-	if found.Image == nil {
+	if found.Databases == nil {
 		p, err = draftWithoutData(g, id, w, foundSource(w, found))
 	} else {
-		p, err = draftFromDatabase(g, id, w, foundSource(w, found), found.Image, nil)
+		p, err = draftFromIntact(g, id, w, foundSource(w, found), found.Databases)
 	}
 
 	p.Origin = &audit.Origin{Node: w.Name(), Source: audit.RaftLog, Index: found.End, HasGaps: !found.IsProven, LacksFiles: found.Inputs == nil}
@@ -189,7 +193,9 @@ func draftFromFound(g *state.Group, id string, w *state.Member, found state.Foun
 		p.Origin.Index, p.Origin.Files = found.Inputs.Index, found.Inputs.Files
 	}
 
-	if !found.IsProven {
+	if found.IsRebuilt {
+		p.Doubts = append(p.Doubts, "entries are missing, so the database is rebuilt from its readable rows, and some may be outdated or absent")
+	} else if !found.IsProven {
 		p.Doubts = append(p.Doubts, "entries are missing, and their changes may be too, although the database passes SQLite's checks"+
 			prose.If(found.IsReindexed, " with rebuilt indexes"))
 	}
@@ -214,6 +220,8 @@ func foundSource(w *state.Member, found state.FoundState) string {
 		return "the log of " + node + " as of entry " + prose.Number(found.End)
 	case found.Entries == 0:
 		return found.Base
+	case found.IsRebuilt:
+		return "the readable rows of " + node
 	case found.Base == "":
 		return prose.Count(found.Entries, "entry") + " of " + node
 	}

@@ -101,6 +101,7 @@ func (server *singleServer) effectsOf(s *Source, d *plan.Draft) objectEffects {
 			compareWith(found.Objects, true)
 		}
 	}
+	effects.addRebuilt(s.installedBy(d))
 	if s.found != nil && d == &s.drafts[0] && s.found.HasLaterWrites {
 		compareWith(s.LoggedObjects(), true)
 	}
@@ -126,16 +127,30 @@ func (server *singleServer) effectsOf(s *Source, d *plan.Draft) objectEffects {
 
 // isLaterThan reports whether a state of the search is ranked above a draft.
 func isLaterThan(s *Source, d *plan.Draft, found state.FoundState) bool {
-	own := foundStateOf(s.Group, d)
-	if d == &s.drafts[0] {
-		own = s.found
-	}
+	own := s.installedBy(d)
 	return own == nil || own.Sum != found.Sum && found.Sum == s.Summary.Found[0].Sum
+}
+
+// installedBy returns the state of the search that a draft installs, nil if there is none. The first draft may have a new ID.
+func (s *Source) installedBy(d *plan.Draft) *state.FoundState {
+	if d == &s.drafts[0] {
+		return s.found
+	}
+	return foundStateOf(s.Group, d)
+}
+
+// addRebuilt adds the objects that a rebuilt state does not have as its pages show them. found may be nil.
+func (e objectEffects) addRebuilt(found *state.FoundState) {
+	if found == nil || found.Readable == nil {
+		return
+	}
+	e.add(analyze.ObjectDisappears, found.Readable.NotIn(found.Objects))
+	e.add(analyze.ObjectIsDoubted, slices.Concat(found.Objects.NotIn(found.Readable), found.Objects.ChangedIn(found.Readable)))
 }
 
 // grouped returns one loss for each effect and kind, the gravest first.
 func (e objectEffects) grouped(planID string) (losses []analyze.ObjectLoss) {
-	order := []analyze.ObjectEffect{analyze.ObjectDisappears, analyze.ObjectReverts, analyze.ObjectReturns}
+	order := []analyze.ObjectEffect{analyze.ObjectDisappears, analyze.ObjectReverts, analyze.ObjectReturns, analyze.ObjectIsDoubted}
 	byGroup := func(a, b appobjects.Object) int {
 		return cmp.Or(slices.Index(order, e[a])-slices.Index(order, e[b]), appobjects.CompareKinds(a.Kind, b.Kind), cmp.Compare(a.Table, b.Table))
 	}

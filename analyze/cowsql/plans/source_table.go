@@ -82,7 +82,7 @@ func (s *Source) foundRows(log analyze.DataSource) []analyze.DataSource {
 		case found.Entries == 0:
 			row.Name = found.Base
 		}
-		if row.Note = prose.Either(found.IsProven, "proven", "intact"); i == 0 {
+		if row.Note = prose.Either(found.IsProven, "proven", prose.Either(found.IsRebuilt, "rebuilt", "intact")); i == 0 {
 			row.Note = log.Note
 		}
 		rows = append(rows, row)

@@ -48,7 +48,9 @@ func Drafts(g *state.Group) []plan.Draft {
 		return append(out, refuseTarget(base))
 	}
 	if f := g.Options.Database; f != nil && base != nil {
-		return append(out, draftFromOperator(g, base, f))
+		d := draftFromOperator(g, base, f)
+		comparePools(g, &d)
+		return append(out, d)
 	}
 	if g.Torn != nil {
 		out = draftSegmentChoices(g, g.Torn)
@@ -123,7 +125,11 @@ func Drafts(g *state.Group) []plan.Draft {
 	if slices.ContainsFunc(g.Members, func(m *state.Member) bool { return m.Layout.Etcd }) {
 		for i := range out {
 			out[i].Title.Suffix += ". lastwrite did not check etcd, which holds the Kubernetes objects"
+			out[i].Conditions = append(out[i].Conditions, "etcd is intact")
 		}
+	}
+	for i := range out {
+		comparePools(g, &out[i])
 	}
 	return admitUncheckedDatabase(g, out)
 }

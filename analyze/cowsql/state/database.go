@@ -35,7 +35,7 @@ func (m *Model) IsIncusOrLXD() bool {
 	return m.Layout.Product == hostlayout.Incus || m.Layout.Product == hostlayout.LXD
 }
 
-func (m *Model) databaseNames() []string {
+func (m *Model) DatabaseNames() []string {
 	if m.IsIncusOrLXD() {
 		return []string{GlobalDatabase}
 	}
@@ -85,7 +85,7 @@ func (m *Model) readDumpFile(dump string) (main, wal []byte, err error) {
 	read := func(name string) ([]byte, error) {
 		info, err := fs.Stat(m.FS, m.Path(name))
 		switch {
-		case m.File(name) == nil, err == nil && info.Size() > sqlite.MaxSize:
+		case m.File(name) == nil, err == nil && info.Size() > MaxImage:
 			return nil, nil
 		case err != nil:
 			return nil, err

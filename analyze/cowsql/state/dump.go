@@ -39,8 +39,7 @@ type DumpEvidence struct {
 
 // Header returns the bytes that a snapshot has before the database and its write-ahead log.
 func (d *Dump) Header() []byte {
-	word := binary.LittleEndian.AppendUint64
-	return word(word(SnapshotPrefix(GlobalDatabase), uint64(d.Size)), uint64(d.WALSize))
+	return append(SnapshotHeader(1), DatabaseHeader(GlobalDatabase, d.Size, d.WALSize)...)
 }
 
 func (d *Dump) read(dir fs.FS, file string) error {
@@ -84,13 +83,18 @@ func lastGap(h *ondisk.History) ondisk.Hole {
 	return slices.MaxFunc(h.Holes, func(a, b ondisk.Hole) int { return cmp.Compare(a.Last, b.Last) })
 }
 
-// SnapshotPrefix returns the start of a snapshot in format 1 with one database. The
-// sizes of the database and of its WAL follow it.
-func SnapshotPrefix(database string) []byte {
+// SnapshotHeader returns the start of a snapshot in format 1 with a number of databases.
+func SnapshotHeader(databases int) []byte {
+	word := binary.LittleEndian.AppendUint64
+	return word(word(nil, 1), uint64(databases))
+}
+
+// DatabaseHeader returns what precedes a database and its WAL in a snapshot.
+func DatabaseHeader(database string, size, walSize int64) []byte {
 	name := make([]byte, (len(database)/8+1)*8)
 	copy(name, database)
 	word := binary.LittleEndian.AppendUint64
-	return append(word(word(nil, 1), 1), name...)
+	return word(word(name, uint64(size)), uint64(walSize))
 }
 
 // DumpOf returns what is known of the dump of a lone member: other members' logs

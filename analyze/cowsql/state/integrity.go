@@ -75,7 +75,7 @@ func (r replay) checkDatabases(ctx context.Context, isDeep bool) (worst error) {
 	}
 	logBytes := r.m.bytesBetween(r.first-1, r.Last)
 	hasDatabase := false
-	for _, name := range r.m.databaseNames() {
+	for _, name := range r.m.DatabaseNames() {
 		base := cmp.Or(r.inBase(name), &cowsql.DatabaseImage{})
 		budget -= logBytes + base.MainOffset + int64(r.baseSize(name))
 		switch {
@@ -133,7 +133,7 @@ func (m *Model) lastIntactState(ctx context.Context, before uint64, isDeep bool)
 
 // onlyDatabaseAt returns the database as of an index, nil if the node has several, or if it cannot become a snapshot.
 func (m *Model) onlyDatabaseAt(index uint64) image {
-	names := m.databaseNames()
+	names := m.DatabaseNames()
 	if len(names) != 1 {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
+	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
@@ -23,7 +24,7 @@ const maxInventoriedLog = 256 << 20
 // InventoryOf lists the objects in all databases of a state. It returns nil without rows, and a part of them with isComplete false.
 // examine, unless it is nil, sees each database that is read in memory, and may correct it.
 func (m *Model) InventoryOf(r replay, examine func(image)) (objects *appobjects.Inventory, isComplete bool) {
-	databases := m.databaseNames()
+	databases := m.DatabaseNames()
 	if m.Kept || len(databases) > maxInventoried || len(databases) == 0 {
 		return nil, false
 	}
@@ -43,15 +44,19 @@ func (m *Model) InventoryOf(r replay, examine func(image)) (objects *appobjects.
 		case errors.Is(err, errTooLarge):
 			err = objects.AddKubernetes(r.writes(name))
 			m.IsTooLargeToList = m.IsTooLargeToList || errors.Is(err, sqlite.ErrNoTable)
-		case err != nil:
-		case m.IsIncusOrLXD():
-			err = objects.AddGlobal(pages)
-		default:
-			err = objects.Add(pages, prose.If(len(databases) > 1, "%s.", name))
+		case err == nil:
+			err = m.addObjects(objects, Database{name, pages})
 		}
 		isComplete = isComplete && err == nil
 	}
 	return objects, isComplete
+}
+
+func (m *Model) addObjects(objects *appobjects.Inventory, d Database) error {
+	if m.IsIncusOrLXD() {
+		return objects.AddGlobal(d.Image)
+	}
+	return objects.Add(d.Image, prose.If(len(m.DatabaseNames()) > 1, "%s.", d.Name))
 }
 
 func IfComplete(objects *appobjects.Inventory, isComplete bool) *appobjects.Inventory {
@@ -96,10 +101,10 @@ func (m *Member) RepairedObjects() *appobjects.Inventory {
 
 // SalvagedObjects applies all readable entries, also those after gaps. Unless isConsistent, the result only proves that its objects existed.
 func (m *Model) SalvagedObjects() (objects *appobjects.Inventory, isConsistent bool) {
-	if !m.Kept && !m.hasWholeLog() {
-		if s, err := m.search(m.Log, nil); err == nil && s.hasLastEntries() { // the replay below also takes large databases
-			objects, isComplete := m.objectsIn(s.Fullest.Image)
-			return objects, isComplete && s.Fullest.IsIntact
+	if !m.Kept {
+		if all, _ := m.latestResults(func(s *search) *overlay.State { return s.Fullest }); all != nil { // the replay below takes any size
+			objects, isComplete := m.objectsIn(databasesOf(all))
+			return objects, isComplete && areIntact(all)
 		}
 	}
 

@@ -66,13 +66,27 @@ func (r replay) baseSize(name string) uint64 {
 var errTooLarge = errors.New("the database is too large to be read in memory")
 
 // image returns a database in memory.
-func (r replay) image(name string) (out image, err error) {
-	if r.baseSize(name) > MaxImage {
+func (r replay) image(name string) (image, error) { return r.imageUpTo(name, MaxImage) }
+
+// imageUpTo fails for a database that is larger than a size.
+func (r replay) imageUpTo(name string, most uint64) (out image, err error) {
+	if r.baseSize(name) > most {
 		return nil, errTooLarge
 	}
-	err = r.writes(name)(out.put)
-	if header, _ := sqlite.ReadHeader(out, "", 0); len(out) == MaxImage && header.Pages > MaxImage/ondisk.ServerPage {
+
+	// The size of a snapshot was read with its pages.
+	out = make(image, 0, r.baseSize(name))
+	isCut := false
+	err = r.writes(name)(func(number uint64, content []byte) {
+		if isCut = isCut || number > most/ondisk.ServerPage; number <= most/ondisk.ServerPage {
+			out.put(number, content)
+		}
+	})
+	if header, _ := sqlite.ReadHeader(out, "", 0); isCut && uint64(header.Pages) > most/ondisk.ServerPage {
 		return nil, errTooLarge
+	}
+	if len(out) == 0 {
+		return nil, err
 	}
 	return out, err
 }

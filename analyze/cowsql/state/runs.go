@@ -108,15 +108,16 @@ func (m *Model) readRuns(h *ondisk.History, database string, after uint64) (log 
 	return log, true, nil
 }
 
-// A runKey identifies the entries of a stretch, whatever their indexes are.
+// A runKey identifies the entries of a stretch, whatever their indexes are, and a database.
 type runKey struct {
 	run      *cowsql.Run
 	from, to int
+	database string
 }
 
 // transactionsOf lists the pages that a stretch writes. It reads each stretch once.
 func (m *Model) transactionsOf(s ondisk.Stretch, database string) ([]overlay.Transaction, error) {
-	key := runKey{s.Run, s.From, s.To}
+	key := runKey{s.Run, s.From, s.To, database}
 	if known, ok := m.searched.transactions[key]; ok {
 		return known, nil
 	}

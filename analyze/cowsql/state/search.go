@@ -13,12 +13,14 @@ import (
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // A FoundState is a database that the search has made of a base and of entries. A bundle has it without its rows.
 type FoundState struct {
 	IsProven       bool `json:"proven,omitempty"`       // no page can be missing; otherwise it only passes SQLite's checks
 	IsReindexed    bool `json:"reindexed,omitempty"`    // it passes them only with rebuilt indexes
+	IsRebuilt      bool `json:"rebuilt,omitempty"`      // it is an earlier state with the rows of the later pages
 	IsBeforeStart  bool `json:"before_start,omitempty"` // it has quarantined entries in the place of those that were written since
 	HasLaterRest   bool `json:"later_rest,omitempty"`   // laid over it, the entries that it leaves out change objects, or cannot be read
 	HasLaterWrites bool `json:"later_writes,omitempty"` // with IsBeforeStart: clients have written since that start
@@ -33,8 +35,16 @@ type FoundState struct {
 
 	Inputs *StateInputs `json:"inputs,omitempty"` // nil in bundles before 0.39.0
 
-	Image   []byte                `json:"-"`
-	Objects *appobjects.Inventory `json:"-"`
+	Databases []Database            `json:"-"`
+	Objects   *appobjects.Inventory `json:"-"`
+	// Readable has the objects that the pages of a rebuilt state show as they are, and is otherwise nil.
+	Readable *appobjects.Inventory `json:"-"`
+}
+
+// A Database is an SQLite file in WAL mode, without a WAL.
+type Database struct {
+	Name  string
+	Image []byte
 }
 
 // StateInputs says which files of its member a state is made of.
@@ -43,14 +53,47 @@ type StateInputs struct {
 	Files []string `json:"files,omitempty"` // db.bin, and the segments that have no place in that log
 }
 
-// errNotSearched says that no search is possible: a plan can install only one database, and has to hold it in memory.
-var errNotSearched = errors.New("the databases cannot be searched")
+// errNothingToSearch says that a history has no database, or no base for one.
+var errNothingToSearch = errors.New("there is nothing to search")
 
-// A search is the result of laying one history on all bases.
+// The limits of the search.
+var (
+	errTooLargeToSearch = errors.New("a database is larger than " + prose.Size(sqlite.MaxSize))
+	errTooManyToSearch  = errors.New("the log has more than " + prose.Count(maxInventoried, "database"))
+	errPartialFrames    = errors.New("the log has transactions of several entries")
+)
+
+// IsLimitOfSearch reports whether an error of FindStates is no fault of a file.
+func IsLimitOfSearch(err error) bool {
+	return errors.Is(err, errTooLargeToSearch) || errors.Is(err, errTooManyToSearch) || errors.Is(err, errPartialFrames)
+}
+
+// A search is the result of laying one history on all bases of a database.
 type search struct {
 	overlay.Result
-	log   *overlay.Log
-	bases map[*overlay.Base]origin
+	database string
+	log      *overlay.Log
+	bases    map[*overlay.Base]origin
+}
+
+// A result is one state of a search.
+type result struct {
+	*search
+	state *overlay.State
+}
+
+// resultsOf returns a state of each database, nil unless all have one.
+func resultsOf(searches []*search, stateOf func(*search) *overlay.State) []result {
+	all := lists.Map(searches, func(s *search) result { return result{s, stateOf(s)} })
+	if slices.ContainsFunc(all, func(r result) bool { return r.state == nil }) {
+		return nil
+	}
+	return all
+}
+
+// earliestOf returns the result that has the fewest entries. No more can be claimed for all databases.
+func earliestOf(all []result) result {
+	return slices.MinFunc(all, func(a, b result) int { return cmp.Compare(a.endOf(a.state), b.endOf(b.state)) })
 }
 
 // An origin is the file of a base.
@@ -59,22 +102,29 @@ type origin struct {
 	snapshot *SnapshotView // nil for db.bin, and for the empty database
 }
 
-// FindStates returns the latest intact database in the files of m, and the latest proven one if that is another. Those of
-// each history before a quarantine follow. donors are the directories whose snapshots and db.bin may serve as bases.
+// FindStates returns the latest intact databases in the files of m, and the latest proven ones if those are others. Those of
+// each history before a quarantine follow. donors are the directories whose snapshots, db.bin and entries may serve.
 func (m *Member) FindStates(donors []*Model) (states []FoundState, err error) {
 	for i, h := range append([]*ondisk.History{m.Log}, m.historiesBeforeStarts()...) {
-		s, err := m.search(h, donors)
-		if errors.Is(err, errNotSearched) {
+		searches, err := m.searchAll(h, donors)
+		if errors.Is(err, errNothingToSearch) {
 			continue
 		} else if err != nil {
-			return nil, err
+			return states, err
 		}
 
-		for _, best := range slices.Compact([]*overlay.State{s.Best, s.Proven}) {
-			if best == nil || !m.isOwnState(s, best, i > 0) || i == 0 && m.isRepairedLog(s, best) {
+		best := resultsOf(searches, func(s *search) *overlay.State { return s.Best })
+		proven := resultsOf(searches, func(s *search) *overlay.State { return s.Proven })
+		for _, all := range slices.CompactFunc([][]result{best, proven}, slices.Equal) {
+			if all == nil {
 				continue
 			}
-			found := m.describe(s, best)
+
+			isRepairedLog := i == 0 && !slices.ContainsFunc(all, func(r result) bool { return !m.isRepairedLog(r.search, r.state) })
+			if r := earliestOf(all); isRepairedLog || !m.isOwnState(r.search, r.state, i > 0) {
+				continue
+			}
+			found := m.describe(all)
 			if found.Objects == nil {
 				continue
 			}
@@ -120,7 +170,7 @@ func (m *Model) isOwnState(s *search, state *overlay.State, isFormer bool) bool 
 }
 
 func (m *Model) isQuarantined(s ondisk.Stretch) bool {
-	return m.File(s.File).Name.Kind == cowsql.KindCorrupt
+	return cowsql.ParseName(s.File).Kind == cowsql.KindCorrupt
 }
 
 // compareWithPresent records what a state of a former history lacks of the writes since the log parted from that.
@@ -138,25 +188,51 @@ func (m *Model) compareWithPresent(found *FoundState, former *ondisk.History) {
 	found.IsSmaller = found.HasLaterWrites && len(found.Objects.NotIn(now)) <= len(now.NotIn(found.Objects))
 }
 
-// search lays a history on the bases of m and of the donors.
-func (m *Model) search(h *ondisk.History, donors []*Model) (*search, error) {
+// searchAll lays a history on the bases of m and of the donors, for each database.
+func (m *Model) searchAll(h *ondisk.History, donors []*Model) (searches []*search, err error) {
 	key := searchKey{h, h.Floating, len(donors)}
 	if known := m.searched.searches[key]; known != nil {
 		return known, nil
 	}
 
-	// An overlay would apply the pages of transactions that were never committed.
-	names := m.databaseNames()
-	if len(names) != 1 || slices.ContainsFunc(h.Stretches, func(s ondisk.Stretch) bool { return s.Run.Partial > 0 }) {
-		return nil, errNotSearched
+	names := m.DatabaseNames()
+	switch {
+	case len(names) == 0:
+		return nil, errNothingToSearch
+	case len(names) > maxInventoried:
+		return nil, errTooManyToSearch
+	case hasPartialFrames(h):
+		return nil, errPartialFrames
 	}
-	s := &search{bases: map[*overlay.Base]origin{}}
-	bases, err := s.readBases(m, h, donors, names[0])
+
+	for _, name := range names {
+		s, err := m.search(h, donors, name)
+		if err != nil {
+			return nil, err
+		}
+		searches = append(searches, s)
+	}
+
+	if m.searched.searches == nil {
+		m.searched.searches = map[searchKey][]*search{}
+	}
+	m.searched.searches[key] = searches
+	return searches, nil
+}
+
+// hasPartialFrames reports whether an overlay could apply the pages of a transaction that was never committed.
+func hasPartialFrames(h *ondisk.History) bool {
+	return slices.ContainsFunc(h.Stretches, func(s ondisk.Stretch) bool { return s.Run.Partial > 0 })
+}
+
+func (m *Model) search(h *ondisk.History, donors []*Model, database string) (*search, error) {
+	s := &search{database: database, bases: map[*overlay.Base]origin{}}
+	bases, err := s.readBases(m, h, donors)
 	if err != nil {
 		return nil, err
 	}
 	if len(bases) == 0 {
-		return nil, errNotSearched
+		return nil, errNothingToSearch
 	}
 
 	// No entry before the oldest snapshot can add to it. db.bin matters only if it is newer.
@@ -167,27 +243,23 @@ func (m *Model) search(h *ondisk.History, donors []*Model) (*search, error) {
 	if oldest == AtEnd {
 		oldest = 0
 	}
-	if s.log, _, err = m.readRuns(h, names[0], oldest); err != nil {
+	if s.log, _, err = m.readRuns(h, database, oldest); err != nil {
+		return nil, err
+	}
+	if err := m.borrowRuns(s.log, h, donors, database, oldest); err != nil {
 		return nil, err
 	}
 	if s.log.OutgrowsMemory() {
-		return nil, errNotSearched
+		return nil, errTooLargeToSearch
 	}
-	if s.Result, err = s.log.Search(bases); err != nil {
-		return nil, err
-	}
-
-	if m.searched.searches == nil {
-		m.searched.searches = map[searchKey]*search{}
-	}
-	m.searched.searches[key] = s
-	return s, nil
+	s.Result, err = s.log.Search(bases)
+	return s, err
 }
 
 // A searchCache has what costs a pass over the log.
 type searchCache struct {
 	transactions map[runKey][]overlay.Transaction
-	searches     map[searchKey]*search
+	searches     map[searchKey][]*search
 }
 
 // A searchKey has what can change between two searches in one directory.
@@ -198,7 +270,7 @@ type searchKey struct {
 }
 
 // readBases returns the databases on which the entries of a history can lie.
-func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, database string) (bases []*overlay.Base, err error) {
+func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model) (bases []*overlay.Base, err error) {
 	add := func(base *overlay.Base, o origin) {
 		bases = append(bases, base)
 		s.bases[base] = o
@@ -210,16 +282,20 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, databas
 	}
 
 	for _, holder := range append([]*Model{m}, donors...) {
-		r := Compare(h, holder.Log)
-		hasSameIndexes := holder == m || r.Commands >= provenCommands && len(r.Diffs) == 0
+		hasSameIndexes := holder == m || isOneHistory(h, holder.Log)
 		history := holder.Log
 		if holder == m {
 			history = h
 		}
-		for _, snapshot := range holder.baseSnapshots(history) {
-			pages, err := replay{m: holder, base: &snapshot, first: 1}.image(database)
+		for _, snapshot := range slices.Backward(holder.baseSnapshots(history)) {
+			r := replay{m: holder, base: &snapshot, first: 1}
+			if r.baseSize(s.database) > MaxImage && slices.ContainsFunc(bases, isLarge) { // the memory has room for the newest one
+				continue
+			}
+
+			pages, err := r.imageUpTo(s.database, sqlite.MaxSize)
 			if errors.Is(err, errTooLarge) {
-				return nil, errNotSearched
+				return nil, errTooLargeToSearch
 			} else if err != nil {
 				return nil, err
 			}
@@ -233,6 +309,14 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, databas
 		}
 	}
 	return bases, nil
+}
+
+func isLarge(base *overlay.Base) bool { return len(base.Image) > MaxImage }
+
+// isOneHistory reports whether two logs have enough equal entries, and no others, to give an index the same meaning.
+func isOneHistory(a, b *ondisk.History) bool {
+	r := Compare(a, b)
+	return r.Commands >= provenCommands && len(r.Diffs) == 0
 }
 
 // baseSnapshots returns the two newest intact snapshots of a history. The older one serves if a start has made the newer one of a malformed database.
@@ -270,24 +354,40 @@ func (m *Model) nameFor(reader *Model, file string) string {
 	return path.Join(m.SourceName(), file)
 }
 
-// describe returns an intact state with its objects. They are nil if they cannot be read.
-func (m *Model) describe(s *search, state *overlay.State) FoundState {
-	pages := image(state.Image)
+// describe returns the intact states of all databases with their objects. Those are nil if they cannot be read.
+func (m *Model) describe(all []result) FoundState {
+	r := earliestOf(all)
+	s, state := r.search, r.state
 	found := FoundState{
-		IsProven: state.IsProven, IsReindexed: state.IsReindexed, Base: state.Base.Name, End: s.endOf(state),
-		IsOnOwnLog: state.Base.HasIndex && s.bases[state.Base].holder == m,
-		Sum:        pages.ContentSum(), Image: pages, Objects: IfComplete(m.objectsIn(pages)),
+		IsProven: true, Base: state.Base.Name, End: s.endOf(state), IsOnOwnLog: state.Base.HasIndex && s.bases[state.Base].holder == m,
+		Databases: databasesOf(all), Inputs: m.inputsOf(s, state),
 	}
 	for _, stretch := range s.stretches(state) {
 		found.Entries += stretch.To - stretch.From
 	}
+	found.Objects = IfComplete(m.objectsIn(found.Databases))
 	found.Holds = m.CountObjects(found.Objects)
-	found.Inputs = m.inputsOf(s, state)
 
-	if s.log.TransactionsAfter(*state) > 0 {
-		found.HasLaterRest = !m.IsIncusOrLXD() || s.Fullest.Base != state.Base || !SameObjects(IfComplete(m.objectsIn(s.Fullest.Image)), found.Objects)
+	fullest := lists.Map(all, func(r result) result { return result{r.search, r.Fullest} })
+	for _, r := range all {
+		pages := image(r.state.Image)
+		found.Sum += pages.ContentSum()
+		found.IsProven = found.IsProven && r.state.IsProven && r.endOf(r.state) == found.End // together they have to be of one moment
+		found.IsReindexed = found.IsReindexed || r.state.IsReindexed
+		found.IsRebuilt = found.IsRebuilt || r.state.IsRebuilt
+
+		if r.log.TransactionsAfter(*r.state) > 0 && !found.HasLaterRest {
+			found.HasLaterRest = !m.IsIncusOrLXD() || r.Fullest.Base != r.state.Base || !SameObjects(IfComplete(m.objectsIn(databasesOf(fullest))), found.Objects)
+		}
+	}
+	if found.IsRebuilt {
+		found.Readable, _ = m.objectsIn(databasesOf(fullest)) // it is known to be incomplete
 	}
 	return found
+}
+
+func databasesOf(all []result) []Database {
+	return lists.Map(all, func(r result) Database { return Database{r.database, r.state.Image} })
 }
 
 // IsRestIdle reports whether the entries that a state leaves out are those of a start that lacked db.bin, and change no object.
@@ -305,67 +405,26 @@ func (m *Model) inputsOf(s *search, state *overlay.State) *StateInputs {
 	for _, run := range s.log.Runs[:state.End] {
 		if _, present, _ := log.At(run.First); run.First > 0 && present.File == run.File {
 			inputs.Index = max(inputs.Index, run.Last())
-		} else if !slices.Contains(inputs.Files, run.File) {
+		} else if m.File(run.File) != nil && !slices.Contains(inputs.Files, run.File) { // otherwise it is borrowed
 			inputs.Files = append(inputs.Files, run.File)
 		}
 	}
 	return inputs
 }
 
-// objectsIn lists the objects of the only database, or a part of them with isComplete false.
-func (m *Model) objectsIn(pages []byte) (objects *appobjects.Inventory, isComplete bool) {
-	objects = appobjects.New()
-	if m.IsIncusOrLXD() {
-		return objects, objects.AddGlobal(pages) == nil
+// objectsIn lists the objects of all databases, or a part of them with isComplete false.
+func (m *Model) objectsIn(databases []Database) (objects *appobjects.Inventory, isComplete bool) {
+	objects, isComplete = appobjects.New(), true
+	for _, d := range databases {
+		isComplete = m.addObjects(objects, d) == nil && isComplete
 	}
-	return objects, objects.Add(pages, "") == nil
+	return objects, isComplete
 }
 
 // SameObjects reports whether two states were read, and have the same objects with the same content.
 func SameObjects(a, b *appobjects.Inventory) bool {
 	return a != nil && b != nil && len(a.Objects) == len(b.Objects) && len(a.NotIn(b))+len(a.ChangedIn(b)) == 0
 }
-
-// A Salvage is the most that the files of a node give, intact or not.
-type Salvage struct {
-	Database  string
-	Image     []byte
-	Snapshot  *SnapshotView // its base, nil if that is db.bin or empty
-	Dump      string        // the path of db.bin, if that is its base
-	Stretches []ondisk.Stretch
-	IsIntact  bool
-	Doubts    []string // why it may be no state that ever was
-}
-
-// Salvage returns the latest state of the search. It is nil if the log needs no search, or if that has no state with its last entries.
-func (v View) Salvage() (*Salvage, error) {
-	m := v.M
-	if m.hasWholeLog() {
-		return nil, nil
-	}
-	s, err := m.search(m.Log, nil)
-	if errors.Is(err, errNotSearched) || err == nil && !s.hasLastEntries() {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-
-	state := s.Fullest
-	salvage := &Salvage{Database: m.databaseNames()[0], Image: state.Image, Snapshot: s.bases[state.Base].snapshot, Stretches: s.stretches(state)}
-	salvage.IsIntact = state.IsIntact
-	if !state.Base.HasIndex {
-		salvage.Dump = m.Path(m.DumpName())
-	}
-	if !state.IsProven {
-		base := cmp.Or(state.Base.Name, "an empty database")
-		salvage.Doubts = append(salvage.Doubts, "later entries were laid over "+base+prose.If(state.IsReindexed, ", and the indexes were rebuilt")+
-			"; a page that only a missing entry wrote is outdated")
-	}
-	return salvage, nil
-}
-
-// hasLastEntries is false if the latest state is a base that the last entries do not continue.
-func (s *search) hasLastEntries() bool { return len(s.stretches(s.Fullest)) > 0 }
 
 // hasWholeLog reports whether a snapshot and the entries after it give all that the log has, and nothing shows that more is missing.
 func (m *Model) hasWholeLog() bool {

@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
@@ -46,6 +47,8 @@ type SourceSummary struct {
 	Usage            *analyze.DatabaseUsage `json:"usage,omitempty"`      // without the names of keys
 	Found            []FoundState           `json:"found,omitempty"`      // the states of the search that add to its other plans, the best one first
 	IdleSince        []uint64               `json:"idle_since,omitempty"` // indexes from which the daemon wrote only its own state
+
+	Unsearched prose.Text `json:"unsearched,omitempty" redact:"keep"` // the limit of the search that the files exceed
 }
 
 // ForgetComparisons removes what an earlier comparison of the sources has recorded.

@@ -20,7 +20,7 @@ func (g *Group) Usage() *analyze.DatabaseUsage {
 	}
 
 	r, ok := m.ReplayUpTo(AtEnd)
-	databases := m.databaseNames()
+	databases := m.DatabaseNames()
 	if !ok || len(databases) > maxInventoried {
 		return nil
 	}

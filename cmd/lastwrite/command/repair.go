@@ -310,7 +310,9 @@ func keepsPromise(ctx context.Context, env invocation.Env, dir string, f *repair
 		return nil, nil
 	}
 	options := invocation.InputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
-	options.Deep = f.System == "cowsql" // for its databases, whatever their size
+	if f.System == "cowsql" { // its databases are checked whatever their size, and nobody sees a list of their objects
+		options.Deep, options.RowUse = true, invocation.MemberRows
+	}
 	options.Pages = o.Pages
 	a, err := invocation.Analyse(ctx, env, args, &options)
 	if err != nil {

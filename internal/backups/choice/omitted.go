@@ -74,7 +74,7 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		return "the parts of this SQL dump are inside an archive", "Unpack it, and pass the result"
 	case b.IsOfIncus:
 		return "this is a complete SQL dump of Incus or LXD, not a data directory",
-			"To read its rows, load it into a new file with sqlite3. A restore needs a copy of the directory database"
+			"To restore the global database from it, run lastwrite plan on the server with " + recovery.Line("--database %s", b.Path)
 	case b.Kind == backups.Dump && b.IsDir:
 		point = pointOf(b)
 		return fmt.Sprintf("this dump reaches %s, but needs a running server", point),

@@ -15,7 +15,11 @@ func (b *builder) salvage(p plan) (*State, error) {
 	}
 
 	// A malformed result is no better than the same runs on a snapshot, whose remains count here even if it is damaged.
-	if found == nil || !found.IsIntact && found.Dump == "" {
+	if found == nil {
+		return b.stream(p)
+	}
+	if !found.IsIntact && found.Dump == "" {
+		b.state.Unsafe = append(b.state.Unsafe, "the result is malformed")
 		return b.stream(p)
 	}
 
@@ -38,10 +42,14 @@ func (b *builder) salvage(p plan) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(found.Image) > 0 {
-		m := b.image(found.Database)
+	for _, d := range found.Databases {
+		if len(d.Image) == 0 {
+			continue
+		}
+
+		m := b.image(d.Name)
 		m.pageSize = ondisk.ServerPage
-		if err := m.writeRun(1, found.Image); err != nil {
+		if err := m.writeRun(1, d.Image); err != nil {
 			return nil, err
 		}
 	}

@@ -14,6 +14,7 @@ enter_host() {
 	[ "$keep" != .local/state/lastwrite ] || keep=$HOME/$keep #[login]
 	if [ "$mode" = release ]; then release_all; fi
 	if is_restore && [ "$all_nodes" = 1 ]; then only=${only:-1}; fi #[galera_hosts]
+	if [ "$all_nodes" = 1 ] && locate 1 && [ -z "$analyzed" ]; then only=${only:-1}; fi # a restore knows no file of its host #[raft_log]
 	[ "$mode" = show ] || require_tools
 	notice_other_run
 	identify

@@ -38,6 +38,7 @@ is_here() {
 # reject_host ends the script with the reason why no data directory is as it was analyzed.
 reject_host() {
 	if is_restore && [ -z "$places" ]; then name_restore_hosts; fi #[galera_hosts]
+	if [ -z "$places" ]; then name_restore_hosts; fi #[raft_log]
 	for member in $all_nodes; do
 		locate "$member"
 		require_access
@@ -52,6 +53,15 @@ To continue with this script instead, name the node of this host:  $again --node
 	[ -z "$near" ] || replan "Nothing was done.$near"
 	replan "Nothing was done: this host has none of the analyzed data directories:$places
 If this is one of those nodes, its files have changed."
+}
+
+# name_restore_hosts ends a run on a host that was not analyzed, and so cannot identify itself.
+name_restore_hosts() {
+	by_ssh=''
+	by_ssh=$(say "" "To run all steps from here instead, write the script with:  lastwrite restore ... --ssh HOST,HOST,...") #[galera_hosts]
+	[ -n "$only" ] || stop 3 "Nothing was done. Say which node this host is:$(for member in $all_nodes; do
+		say "" && printf '  %s --node %s    # %s' "$again" "$member" "$(called "$member")"
+	done)$by_ssh"
 }
 
 # place_step notes whether the current step is this host's. The steps of other hosts go to $earlier

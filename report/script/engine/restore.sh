@@ -49,14 +49,6 @@ restore_advice() {
 	say "" "Start no server by hand. Fix the cause, then run this script again: it continues the restore." "To return to the old data instead:  $again undo"
 }
 
-# name_restore_hosts ends a run on a host that was not analyzed, and so cannot identify itself.
-name_restore_hosts() {
-	[ -n "$only" ] || stop 3 "Nothing was done. Say which node this host is:$(for member in $all_nodes; do
-		say "" && printf '  %s --node %s    # %s' "$again" "$member" "$(called "$member")"
-	done)
-To run all steps from here instead, write the script with:  lastwrite restore ... --ssh HOST,HOST,..."
-}
-
 # root runs a command of copy_backup on the first node.
 root() { if [ -n "$scratch" ]; then as_root "$base" "$*"; else "$@"; fi; }
 

@@ -125,7 +125,7 @@ func (o *InputOptions) AddMemberFlags(f *pflag.FlagSet) {
 	f.StringToStringVar(&o.Members, "id", nil, "assign a node's directory to a member, by ID, name or address: `NODE=MEMBER` (repeatable)")
 	f.StringToStringVar(&o.Addresses, "address", nil, "a member has moved to a new address, or to a new host with the same port: "+
 		"`MEMBER=HOST:PORT` (repeatable)")
-	f.StringVar(&o.Database, "database", "", "cowsql and dqlite: use this SQLite `FILE` as the database of the repaired copies")
+	f.StringVar(&o.Database, "database", "", "cowsql and dqlite: use this SQLite `FILE`, SQL dump of Incus or output of extract as the database")
 	f.StringVar(&o.ClusterYAML, "cluster-yaml", "", "cowsql and dqlite: write one directory for each member in this `FILE`, named after its address")
 }
 

@@ -47,7 +47,7 @@ func TestRestoreDrill(t *testing.T) {
 		}
 		c := s.answer(args...)
 		assert.False(s, c.Answer.Loses.Known)
-		s.carryOut(c, "--node server")
+		s.carryOut(c, "")
 		for _, h := range s.cluster.Hosts() {
 			assert.Equal(s, promised, s.served(h), h.Name)
 			require.NoError(s, testhost.Retry(s.Context(), time.Minute, func(ctx context.Context) error { return s.cluster.CreateProfile(ctx, h) }))

@@ -1,0 +1,64 @@
+package plans
+
+import (
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/internal/plan"
+	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/analyze/steps/shell"
+	"github.com/lastwrite/lastwrite/analyze/steps/step"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
+)
+
+// poolDirectories lists where the instances and the custom volumes of a database have their directories, in every kind of pool
+// (lxc/incus internal/server/storage/drivers/utils.go GetVolumeMountPath, internal/server/project/project.go Instance and StorageVolume).
+const poolDirectories = "SELECT iif(i.type, 'virtual-machines/', 'containers/') || iif(p.name = 'default', '', p.name || '_') || i.name " +
+	"FROM instances i JOIN projects p ON p.id = i.project_id " +
+	"UNION SELECT 'custom/' || p.name || '_' || v.name FROM storage_volumes v JOIN projects p ON p.id = v.project_id"
+
+// comparePools ends a draft of Incus or LXD that gives up writes with a step that names what only the storage pools still have.
+func comparePools(g *state.Group, d *plan.Draft) {
+	base := g.Member(d.Base)
+	if base == nil || !base.IsIncusOrLXD() || !mayForgetObjects(g, d) {
+		return
+	}
+
+	admin, tool := "incus admin", "incus admin recover"
+	if base.Layout.Product == hostlayout.LXD {
+		admin, tool = "lxd", "lxd recover"
+	}
+	for _, actions := range []*[]recovery.Action{&d.Actions, &d.Placement} {
+		for _, a := range *actions {
+			if a.Op == recovery.Start && (a.Host.UsesSystemd() || a.Host.Kind.UsesSnaps()) {
+				*actions = append(*actions, listUnknownDirectories(a.Host, admin, tool))
+			}
+		}
+	}
+}
+
+func mayForgetObjects(g *state.Group, d *plan.Draft) bool {
+	found := foundStateOf(g, d)
+	isOfClient := func(l analyze.Loss) bool { return !l.Uncommitted }
+	return found != nil && !found.IsProven || d.Restored || g.Options.Database != nil || slices.ContainsFunc(d.KnownLosses(), isOfClient)
+}
+
+func listUnknownDirectories(h *recovery.Host, admin, tool string) recovery.Action {
+	pools := recovery.Quote(path.Join(h.Data, "storage-pools"))
+	isKnown := shell.Pipe(shell.Cmd(`printf %s "$known"`), shell.Cmd(`grep -qF " ${d#*/storage-pools/*/} "`))
+	report := shell.Cmd(`printf '%s\n'`, `"`+tool+` can import $d"`)
+	code := shell.And(
+		shell.Cmd(admin+" waitready --timeout=300"),
+		shell.Capture("known", shell.Cmd(admin+" sql global", `"`+poolDirectories+`"`)),
+		shell.Loop(
+			shell.Cmd("for d in", fmt.Sprintf("%[1]s/*/containers/* %[1]s/*/virtual-machines/* %[1]s/*/custom/*", pools)),
+			shell.Or(shell.Cmd(`test ! -d "$d"`), isKnown, report)))
+
+	a := do.Run{Code: code, Later: true, Does: "list the instances and volumes that only the storage pools have"}.With(step.Reads).On(h)
+	a.NeedsServer = true
+	return a
+}

@@ -1,0 +1,57 @@
+package invocation
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
+)
+
+const incusDump = "PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n" +
+	"CREATE TABLE schema (\n    id INTEGER PRIMARY KEY AUTOINCREMENT NOT NULL,\n    version INTEGER NOT NULL,\n    updated_at DATETIME NOT NULL\n);\n" +
+	"INSERT INTO schema VALUES(1,73,1767225600);\n"
+
+func TestTheDatabaseMayBeADump(t *testing.T) {
+	dir := t.TempDir()
+	read := func(text string) ([]byte, error) {
+		name := filepath.Join(dir, "global.sql")
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+		f, err := readDatabaseFile(name)
+		if err != nil {
+			return nil, err
+		}
+		return sqlite.Checkpointed(f.Main, nil)
+	}
+
+	image, err := read(incusDump + "COMMIT;\n")
+	require.NoError(t, err)
+	tables, _ := sqlite.ReadTables("", image, nil, "schema")
+	assert.Len(t, tables["schema"], 1)
+
+	_, err = read(incusDump)
+	require.ErrorContains(t, err, "incomplete")
+
+	outside := filepath.Join(dir, "outside.db")
+	_, err = read(incusDump + "COMMIT;\nVACUUM INTO '" + outside + "';\nBEGIN TRANSACTION;\nCOMMIT;\n")
+	require.Error(t, err)
+	assert.NoFileExists(t, outside)
+}
+
+func TestTheDatabaseMayBeTheOutputOfExtract(t *testing.T) {
+	image, err := sqlite.Load(incusDump+"COMMIT;", 4096)
+	require.NoError(t, err)
+	dir := t.TempDir()
+	for name, content := range map[string][]byte{"demo.unsafe": image, "a%20b": image, "MANIFEST.txt": []byte("text")} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
+	}
+
+	f, err := readDatabaseFile(dir)
+	require.NoError(t, err)
+	assert.Len(t, f.Files, 2)
+	assert.Equal(t, image, f.Files["demo"].Main)
+	assert.Equal(t, image, f.Files["a b"].Main)
+}
