@@ -20,6 +20,7 @@ func withConnectionTests(c *analyze.Cluster, commands []analyze.Command) []analy
 		isStopped := slices.ContainsFunc(commands[:at], func(x analyze.Command) bool { return recovery.IsStop(x) && x.On(n.Name) })
 		from, addresses := n.Name, []string(nil)
 		switch cause := n.Status.Cause; {
+		case cause != nil && cause.Finding != "": // the files show the cause
 		case cause != nil && cause.Endpoint != "":
 			if cause.Node == n.Name || isStopped || !n.Observed.NeedsStop() { // a joiner would take the test for its donor
 				from, addresses = cause.Node, []string{cause.Endpoint}

@@ -18,6 +18,7 @@ import (
 // Its code runs in that directory, except Copy, which runs where the paths of the backups are valid.
 type Rehearsal struct {
 	Point, From string // as on the page of the restore
+	IsPartial   bool   // some databases lack changes from before the point
 
 	IsMariaDB      bool
 	Release        [2]int // of the server that was backed up, zero if it is not known

@@ -89,6 +89,14 @@ func (b *Backup) contentsOf(database string) *sqldump.Contents {
 	return &b.Summary.Application
 }
 
+// IsOfMydumper reports whether a dump that was read is a directory of that program.
+func (b *Backup) IsOfMydumper() bool {
+	return b.Layout == MydumperFiles || b.Layout == CountedMydumperFiles
+}
+
+// LoadOfDirectory says how a running server gets a dump that has its own files for each table.
+const LoadOfDirectory = "on a spare server, load it with the script of lastwrite restore -o load.sh"
+
 func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) error {
 	s := b.Summary
 	s.IsComplete = true
@@ -115,6 +123,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		if definition.Completed.Reading.After(s.Completed.Reading) {
 			s.Completed = definition.Completed
 		}
+		s.Server = definition.Server
 		name := sqldump.TableName{Table: table}
 		if len(definition.DatabaseNames) > 0 {
 			s.DatabaseNames = definition.DatabaseNames

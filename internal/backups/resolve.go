@@ -292,7 +292,7 @@ func (b *Backup) whyUnusable() string {
 	case !b.IsGood():
 		return b.Verdict.Reason
 	case b.Kind == Dump && b.IsDir:
-		return "it has its own files for each table; on a spare server, " + (&Point{Backup: b}).LoadOfDirectory()
+		return "it has its own files for each table; " + LoadOfDirectory
 	case !b.IsOfWholeServer():
 		return "it is not of the whole server"
 	}

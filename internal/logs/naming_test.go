@@ -83,7 +83,7 @@ func TestInnoDBLogsUnderAnyNameAndInAnyFolderOfTheJob(t *testing.T) {
 	course := followFrom(t, logs, mariabackup.LogPosition{File: "binlog-000001.ibb", Offset: 176222, GTIDs: "0-1-8"})
 	assert.Nil(t, course.Gap)
 	assert.EqualValues(t, 3, course.Replay.Transactions)
-	assert.Equal(t, "0-1-11", course.Replay.StopPosition())
+	assert.Equal(t, "0-1-11", course.Replay.StopGTIDs)
 	require.Len(t, course.Replay.neighbours, 1)
 	assert.Equal(t, "binlog-000000.ibb", course.Replay.neighbours[0].Name)
 }

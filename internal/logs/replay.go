@@ -1,7 +1,6 @@
 package logs
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -52,11 +51,6 @@ func (r *Replay) addNeighbours(files []*file) {
 }
 
 func (f *file) isNamedLike(other *file) bool { return f.Name == other.Name }
-
-// StopPosition returns the value for the decoder's option of that name.
-func (r *Replay) StopPosition() string {
-	return cmp.Or(r.StopGTIDs, strconv.FormatInt(r.End.Offset, 10))
-}
 
 // Files returns the logs for the decoder, and the others in which it will look. locate finds a file on the disk.
 func (r *Replay) Files(locate func(e *pathlist.Entry, compressions []string) analyze.KeptFile) (decoded, neighbours []analyze.KeptFile) {

@@ -129,7 +129,9 @@ func (l databaseLoad) arguments() string {
 	for i := 0; i < len(loaded) && len(loaded) < len(l.present()); i++ {
 		line += recovery.Line(" --table %s", tables.Pattern(loaded[i].Name+".*"))
 	}
-	if loaded[0].Point != nil {
+
+	// Logs that were closed before the dumps add nothing, and dump refuses an --until that no log leads to.
+	if loaded[0].Point != nil && (l.options.Until != "" || slices.ContainsFunc(loaded, hasLaterTransactions)) {
 		line += recovery.Line(" --until %s", cmp.Or(l.options.Until, "end"))
 	}
 	return line + prose.If(l.hasReplay(func(r rows.Replay) bool { return !r.IsWhole() }), " --or-earlier")
@@ -246,4 +248,8 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 		row("replays", line)
 	}
 	return err
+}
+
+func hasLaterTransactions(p choice.Database) bool {
+	return p.Point != nil && p.Point.Replay.Transactions > 0
 }

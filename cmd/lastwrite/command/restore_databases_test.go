@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -155,10 +156,45 @@ func TestRestoreAdvisesNoLoadThatDumpRefuses(t *testing.T) {
 	assert.Contains(t, string(sql), "(1,2,3)")
 	assert.Contains(t, messages, "shop reaches only")
 
+	status, output = f.run(nil, "restore", f.dir, "--rehearse", "-o", filepath.Join(t.TempDir(), "partial.sh"))
+	assert.Equal(t, 1, status, output)
+
 	script := filepath.Join(t.TempDir(), "rehearse.sh")
 	status, output = f.run(nil, "restore", f.dir, "--until", "end", "--choose", "wiki_2026-12-28", "--rehearse", "-o", script)
 	require.Zero(t, status, output)
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
 	assert.Contains(t, string(text), "mariadb-binlog", "the rehearsal that dump advises does not run dump again")
+}
+
+// runPrintedDump runs the command before the pipe on a page of restore, and returns its SQL.
+func runPrintedDump(t *testing.T, page string) string {
+	m := regexp.MustCompile(`(?m)^lastwrite (dump .*) \| (?:mariadb|mysql)`).FindStringSubmatch(page)
+	require.NotNil(t, m, page)
+	status, sql, messages := cli.Run(t, strings.Fields(m[1])...)
+	require.Zero(t, status, messages)
+	return string(sql)
+}
+
+func TestTheLoadWorksIfAllLogsAreOlderThanTheDumps(t *testing.T) {
+	const afterLogs = "-- CHANGE MASTER TO MASTER_LOG_FILE='binlog.000009', MASTER_LOG_POS=4;\n-- SET GLOBAL gtid_slave_pos='0-1-9999';"
+	f := dumpsBesideLogs(t, afterLogs, "pages")
+	status, page := f.run(nil, "restore", f.dir)
+	require.Zero(t, status, page)
+	assert.Contains(t, runPrintedDump(t, page), "(1),(2),(3)")
+}
+
+func TestEveryDumpWithoutAccountsGetsACommand(t *testing.T) {
+	for name, tt := range map[string]struct{ head, ending string }{
+		"all that its account can see": {"-- Host: localhost    Database: \nUSE `wiki`;\n", "| mariadb\n"},
+		"no database":                  {"", "| mariadb DATABASE\n"},
+	} {
+		folder := t.TempDir()
+		text := "-- MariaDB dump 10.19\n" + tt.head + "-- Server version\t10.11.19-MariaDB\nCREATE TABLE `t` (a int);\nINSERT INTO `t` VALUES (7);\n" + closingLine
+		require.NoError(t, os.WriteFile(filepath.Join(folder, "all-2027-01-04.sql"), []byte(text), 0o600))
+
+		_, page, _ := cli.Run(t, "restore", folder)
+		assert.Contains(t, string(page), tt.ending, name)
+		assert.Contains(t, runPrintedDump(t, string(page)), "(7)", name)
+	}
 }

@@ -60,6 +60,11 @@ func runRehearsal(cmd *cobra.Command, env invocation.Env, args []string, o *anal
 	invocation.PrintFolded(env, "from   ", escape.Text(r.From))
 	fmt.Fprintf(env.Stdout, "\nwritten to %s. Run it as any user; with --keep, it leaves its server running:\n  %s\n",
 		escape.Text(file), escape.Text(recovery.Line("sh %s", file)))
+
+	// A rehearsal runs unattended, and its success would be taken for that of a whole restore.
+	if r.IsPartial {
+		return &invocation.Exit{Status: invocation.ExitFindings, Err: errors.New("the restore does not reach the point with all changes")}
+	}
 	return nil
 }
 
@@ -200,6 +205,7 @@ func rehearseDatabases(ctx context.Context, load databaseLoad) (restore.Rehearsa
 
 	r := restore.RehearseLoad(source, counted, changes, load.arguments())
 	r.ClientOptions += load.rehearsalOptions()
+	r.IsPartial = load.lacking() != ""
 	return r, nil
 }
 

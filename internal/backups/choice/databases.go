@@ -90,7 +90,9 @@ func (c *chooser) leavesOnlyDatabases() bool {
 
 // shortfallOfPart is shortfall, with the end of the logs as the default target.
 func (c *chooser) shortfallOfPart(ctx context.Context, p *backups.Point) string {
-	if c.Target.IsSet() || p.Gap != nil || p.Backup.Position.File == "" {
+	// A dump can be later than all logs, which still continue another one.
+	isBeyondLogs := c.Target.IsEnd() && p.Replay.Transactions == 0
+	if c.Target.IsSet() && !isBeyondLogs || p.Gap != nil || p.Backup.Position.File == "" {
 		return shortfall(ctx, p, c.folder)
 	}
 	return c.folder.Unapplied(ctx, p)

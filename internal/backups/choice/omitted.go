@@ -3,6 +3,7 @@ package choice
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -21,6 +22,9 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 	paths := recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}
 	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: paths.Line("verify")}}
 	note.Refusal.Loss = prose.If(isLoadable(b), "The files do not show how much was written after the backups.")
+	if isLoadable(b) && b.Summary.Application.Tables > 0 && b.Lack() == nil {
+		note.Refusal.Do, note.Refusal.Next = "Load the dump into a running server", loadOf(b, paths)
+	}
 	if b.Outcome() == report.BackupBad {
 		note.Refusal.Next.Text = "Use another backup. To find a good one, give the folder of your backups to this command:"
 	}
@@ -29,6 +33,19 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 		note.Refusal.Next = analyze.BlockLine{Text: "Write a script that does so:", Run: c.loadLine(paths)}
 	}
 	c.BackupNotes = append(c.BackupNotes, note)
+}
+
+// loadOf returns the command that loads a dump without accounts, and the logs that continue it.
+func loadOf(b *backups.Backup, paths recovery.Request) analyze.BlockLine {
+	line := analyze.BlockLine{Text: "The load stops at a table that exists, so drop or rename those first:"}
+	line.Run = paths.Line("dump") + recovery.Line(" --choose %s", b.Name) + prose.If(isContinuedByLogs(b), " --until end")
+	line.Run += " | " + prose.Either(strings.Contains(b.Server, "MariaDB"), "mariadb", "mysql") + prose.If(b.Summary.NeedsComments.Kind != "", " --comments")
+
+	if len(b.Summary.DatabaseNames) == 0 {
+		line.Text = "The dump names no database. Create an empty one, and give the client its name:"
+		line.Run += " DATABASE"
+	}
+	return line
 }
 
 func describeOmission(b *backups.Backup) string {

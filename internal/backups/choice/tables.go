@@ -183,7 +183,7 @@ func (c *chooser) isReadable(ctx context.Context, b *backups.Backup) bool {
 }
 
 func whyNoDirectory(b *backups.Backup) string {
-	return b.Path + " has its own files for each table, which dump does not read; on a spare server, " + pointOf(b).LoadOfDirectory()
+	return b.Path + " has its own files for each table, which dump does not read; " + backups.LoadOfDirectory
 }
 
 func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error) {

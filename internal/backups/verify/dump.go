@@ -34,7 +34,6 @@ func (e *examination) examineDump() {
 	case s.IsComplete:
 		e.show(fileIsReadable, "each file of the dump ends with a whole statement", path.Base(e.Path))
 		e.assumeSuccess("mydumper writes its end time after an error too")
-		e.addDetail("myloader restores it into a running server; analyze prints the commands, and plan writes no script")
 		if e.Layout != backups.CountedMydumperFiles {
 			e.addCaveat("this release of mydumper states no numbers of rows, so a deleted file with rows goes unnoticed")
 			if len(e.EmptyFiles) > 0 {

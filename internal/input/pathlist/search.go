@@ -18,6 +18,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/clutter"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -201,7 +202,8 @@ func isTabDirectory(fsys fs.FS, dir string, listing analyze.Listing) bool {
 		}
 		attempts++
 		head := readHead(fsys, path.Join(dir, table+".sql"+suffix))
-		if sqldump.FirstTable(head) == table && !bytes.Contains(head, []byte("-- Dumping data for table")) {
+		isOfTable := slices.Contains([]string{table, frm.NameOfFile(table)}, sqldump.FirstTable(head)) // --dir encodes the names of its files
+		if isOfTable && !bytes.Contains(head, []byte("-- Dumping data for table")) {
 			return true
 		}
 	}

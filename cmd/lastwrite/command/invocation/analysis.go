@@ -217,7 +217,9 @@ func (a *Analysis) conclude(ctx context.Context, o *InputOptions) (err error) {
 			return err
 		}
 	}
-	isDumpChosen := a.Choice.Loadable != nil && a.Choice.Loadable.Backup.Name == o.Choose || a.Choice.Directories != nil // it is no node
+
+	// A dump that cannot replace a server is no node, and has a note that says what to do with it.
+	isDumpChosen := a.Node(o.Choose) == nil && slices.Contains(a.Choice.Backups, o.Choose) || a.Choice.Directories != nil
 	if o.ShowsChoice && o.Choose != "" && o.Plan == "" && !isDumpChosen {
 		if a.Node(o.Choose) == nil {
 			return a.unknownNode("--choose", o.Choose)
