@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
@@ -88,7 +87,7 @@ func TestFileTimesRemoveNoDoubt(t *testing.T) {
 	assert.Equal(t, []analyze.AnswerKind{analyze.Choose, analyze.Choose}, []analyze.AnswerKind{c.Plans[0].Kind, c.Plans[len(c.Plans)-1].Kind})
 }
 
-func TestUnusableEntriesOfAnotherSourceMakeTheLossUnknown(t *testing.T) {
+func TestEntriesAfterAGapInAnotherSourceCount(t *testing.T) {
 	withGap := standalone(t)
 	delete(withGap, globalDir+"db.bin")
 	delete(withGap, globalDir+raftlog.ClosedName(980, 1026))
@@ -98,5 +97,5 @@ func TestUnusableEntriesOfAnotherSourceMakeTheLossUnknown(t *testing.T) {
 	found := analyzetest.Nodes{"n": withSibling(shortened, withGap, "global.old")}.Run(t, systems.All(), analyze.Options{})
 	assert.Contains(t, found[0].Plans[0].Unproven, "rebuilt from its readable rows")
 	own := lists.First(found[0].Plans, func(p analyze.Plan) bool { return p.ID == "use-global" })
-	assert.Contains(t, own.Unproven, "global.old has later entries")
+	assert.Equal(t, []string{"the changes that only global.old has"}, lists.Map(own.Loses, func(l analyze.Loss) string { return l.Text }))
 }

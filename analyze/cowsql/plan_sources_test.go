@@ -97,7 +97,7 @@ func TestSiblingFillsGap(t *testing.T) {
 
 	alone := judge(t, map[string]fstest.MapFS{"n": damaged})
 	require.NotEmpty(t, alone.ObjectLosses)
-	assert.Equal(t, "project", lists.First(alone.ObjectLosses, func(l analyze.ObjectLoss) bool { return l.Plan == "mend" }).Kind)
+	assert.Equal(t, "profile", lists.First(alone.ObjectLosses, func(l analyze.ObjectLoss) bool { return l.Plan == "mend" }).Kind)
 
 	in := analyzetest.Nodes{"n": withSibling(damaged, older, "global.bak")}
 	p := in.Run(t, systems.All(), analyze.Options{})[0].Plans[0]

@@ -77,11 +77,7 @@ func (e objectEffects) addChanges(before, after, kept *appobjects.Inventory, isC
 		}
 	}
 	if isConsistent {
-		isKept := func(o appobjects.Object) bool {
-			_, ok := kept.Objects[o]
-			return ok
-		}
-		e.add(analyze.ObjectReturns, lists.Where(before.NotIn(after), isKept))
+		e.add(analyze.ObjectReturns, lists.Where(before.NotIn(after), kept.Has))
 	}
 }
 

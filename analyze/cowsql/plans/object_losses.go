@@ -141,11 +141,10 @@ func (s *Source) installedBy(d *plan.Draft) *state.FoundState {
 
 // addRebuilt adds the objects that a rebuilt state does not have as its pages show them. found may be nil.
 func (e objectEffects) addRebuilt(found *state.FoundState) {
-	if found == nil || found.Readable == nil {
-		return
+	if found != nil {
+		e.add(analyze.ObjectDisappears, found.Dropped)
+		e.add(analyze.ObjectIsDoubted, found.Doubted)
 	}
-	e.add(analyze.ObjectDisappears, found.Readable.NotIn(found.Objects))
-	e.add(analyze.ObjectIsDoubted, slices.Concat(found.Objects.NotIn(found.Readable), found.Objects.ChangedIn(found.Readable)))
 }
 
 // grouped returns one loss for each effect and kind, the gravest first.

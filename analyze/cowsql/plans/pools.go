@@ -44,7 +44,8 @@ func comparePools(g *state.Group, d *plan.Draft) {
 func mayForgetObjects(g *state.Group, d *plan.Draft) bool {
 	found := foundStateOf(g, d)
 	isOfClient := func(l analyze.Loss) bool { return !l.Uncommitted }
-	return found != nil && !found.IsProven || d.Restored || g.Options.Database != nil || slices.ContainsFunc(d.KnownLosses(), isOfClient)
+	isOtherState := found != nil && !found.IsProven || d.Restored || g.Options.Database != nil
+	return isOtherState || slices.ContainsFunc(d.KnownLosses(), isOfClient)
 }
 
 func listUnknownDirectories(h *recovery.Host, admin, tool string) recovery.Action {

@@ -37,8 +37,8 @@ type FoundState struct {
 
 	Databases []Database            `json:"-"`
 	Objects   *appobjects.Inventory `json:"-"`
-	// Readable has the objects that the pages of a rebuilt state show as they are, and is otherwise nil.
-	Readable *appobjects.Inventory `json:"-"`
+	// A rebuilt state lacks the Dropped objects of its pages. Those show the Doubted ones otherwise or not at all, and they may have old rows.
+	Dropped, Doubted []appobjects.Object `json:"-"`
 }
 
 // A Database is an SQLite file in WAL mode, without a WAL.
@@ -380,8 +380,11 @@ func (m *Model) describe(all []result) FoundState {
 			found.HasLaterRest = !m.IsIncusOrLXD() || r.Fullest.Base != r.state.Base || !SameObjects(IfComplete(m.objectsIn(databasesOf(fullest))), found.Objects)
 		}
 	}
-	if found.IsRebuilt {
-		found.Readable, _ = m.objectsIn(databasesOf(fullest)) // it is known to be incomplete
+	if found.IsRebuilt && found.Objects != nil {
+		readable, _ := m.objectsIn(databasesOf(fullest)) // it is known to be incomplete
+		earlier, _ := m.objectsIn(databasesOf(lists.Map(all, func(r result) result { return result{r.search, cmp.Or(r.Proven, r.state)} })))
+		found.Dropped = readable.NotIn(found.Objects)
+		found.Doubted = lists.Where(slices.Concat(found.Objects.NotIn(readable), found.Objects.ChangedIn(readable)), earlier.Has)
 	}
 	return found
 }

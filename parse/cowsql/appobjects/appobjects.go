@@ -75,10 +75,16 @@ func (v *Inventory) Counts() map[string]int {
 	return counts
 }
 
+// Has reports whether a state has an object, with any content.
+func (v *Inventory) Has(o Object) bool {
+	_, has := v.Objects[o]
+	return has
+}
+
 // NotIn returns the objects that another state lacks, in no order.
 func (v *Inventory) NotIn(other *Inventory) (missing []Object) {
 	for o := range v.Objects {
-		if _, ok := other.Objects[o]; !ok {
+		if !other.Has(o) {
 			missing = append(missing, o)
 		}
 	}

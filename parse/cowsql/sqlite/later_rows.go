@@ -43,7 +43,8 @@ func (t *mixedTable) fits(cells []Cell) bool {
 	key := slices.IndexFunc(t.columns, func(c storedColumn) bool { return c.isRowID })
 	return !slices.ContainsFunc(cells, func(c Cell) bool {
 		types, _ := serialTypesOf(c.Local)
-		return len(types) == 0 || len(types) > len(t.columns) || key >= 0 && key < len(types) && types[key] != 0
+		storesRowID := key >= 0 && key < len(types) && types[key] != 0 // SQLite writes NULL there
+		return len(types) == 0 || len(types) > len(t.columns) || storesRowID
 	})
 }
 
