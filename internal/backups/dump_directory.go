@@ -172,6 +172,10 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 		s.GTIDs = binlog.ParseGTIDState(gtids).String()
 	}
 
+	for _, database := range d.Uncreated() {
+		b.addFault("the dump lacks " + database + "-schema-create.sql, which creates that database")
+	}
+
 	found := map[sqldump.TableName]int64{}
 	isUncounted := map[sqldump.TableName]bool{}
 	for _, file := range d.Files {

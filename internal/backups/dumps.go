@@ -79,6 +79,11 @@ func (f *Folder) lackOfRows(b, earlier *Backup, withData []*Backup) *Lack {
 	for _, name := range b.databases() {
 		b.Series.Changes.Names.Add(analyze.DatabaseName, name)
 	}
+	if slices.ContainsFunc(f.Backups, func(other *Backup) bool {
+		return other.hasFailed() && other.sharesDatabaseWith(b) && !other.lacksRows()
+	}) {
+		facts = nil // the rows are meant to have a backup
+	}
 	lack := &Lack{Text: b.Name + " " + predicate, Earlier: earlier, advice: "; " + advice, facts: facts}
 	if earlier != nil {
 		lack.Text += ", unlike " + earlier.Name
@@ -86,14 +91,14 @@ func (f *Folder) lackOfRows(b, earlier *Backup, withData []*Backup) *Lack {
 	return lack
 }
 
+// sharesDatabaseWith is false unless the backup is a dump that was read.
+func (b *Backup) sharesDatabaseWith(other *Backup) bool {
+	return b.Summary != nil && slices.ContainsFunc(b.databases(), func(name string) bool { return slices.Contains(other.databases(), name) })
+}
+
 func (b *Backup) whyHollow(earlier *Backup, withData []*Backup) (predicate, advice string) {
 	s := b.Summary
-	hasItsRows := func(other *Backup) bool {
-		isShared := func(name string) bool {
-			return !sqldump.IsSystemDatabase(name) && slices.Contains(s.DatabaseNames, name)
-		}
-		return other.IsPhysical() || other.Summary != nil && slices.ContainsFunc(other.Summary.DatabaseNames, isShared)
-	}
+	hasItsRows := func(other *Backup) bool { return other.IsPhysical() || other.sharesDatabaseWith(b) }
 	switch {
 	case b.IsFiltered() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
 		return "has only some rows of its tables", "make a backup without --where"

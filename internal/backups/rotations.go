@@ -60,11 +60,18 @@ func joinRotations(all []*namedRun, timeOf func(*jobRun) time.Time) {
 
 func isRotation(oldestFirst []slotRun) bool {
 	slots := len(groupBy(oldestFirst, slotRun.word))
-	if slots < fewestSlots {
+	if slots == 1 {
 		return false
 	}
 
 	turns := turnsOf(oldestFirst)
+	if areWeekdays(oldestFirst) && len(turns) > 0 {
+		return !areOfSeveralServers(turns)
+	}
+	if slots < fewestSlots {
+		return false
+	}
+
 	interval := schedule.New(lists.Map(turns, func(r slotRun) time.Time { return r.when })).Interval()
 	if interval == 0 || areOfSeveralServers(turns) {
 		return false
@@ -76,6 +83,13 @@ func isRotation(oldestFirst []slotRun) bool {
 	// The file of one working day may have failed, or been deleted.
 	lacksOneDay := slots == workingWeek-1 && interval == day && !slices.ContainsFunc(turns, slotRun.isNamedLikeAServer)
 	return slots >= workingWeek || isOneRound && (lacksOneDay || !slices.ContainsFunc(turns, slotRun.mayNameAServer))
+}
+
+// areWeekdays takes no abbreviations, because a few of those can be anything.
+func areWeekdays(runs []slotRun) bool {
+	const shortestName = 5
+	words := lists.Distinct(runs, slotRun.word)
+	return wallclock.AreWeekdays(words) && !slices.ContainsFunc(words, func(word string) bool { return len(word) < shortestName })
 }
 
 // mayBeOfServers reports whether the slots of a rotation are neither counters nor weekdays. Clones named east, west, north and south may

@@ -156,6 +156,10 @@ func TestRestoreAdvisesNoLoadThatDumpRefuses(t *testing.T) {
 	assert.Contains(t, string(sql), "(1,2,3)")
 	assert.Contains(t, messages, "shop reaches only")
 
+	status, output = f.nightlyCheck()
+	assert.Equal(t, 1, status, output)
+	assert.Contains(t, output, "a restore of shop would end at")
+
 	status, output = f.run(nil, "restore", f.dir, "--rehearse", "-o", filepath.Join(t.TempDir(), "partial.sh"))
 	assert.Equal(t, 1, status, output)
 

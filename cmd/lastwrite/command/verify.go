@@ -155,6 +155,7 @@ func runVerify(ctx context.Context, env invocation.Env, args []string, o *verify
 	}
 	v.RollForward(a.Result.Clusters, args, handback.Reader(ctx))
 	v.Merge(a.Choice.Verification)
+	o.checkReplays(ctx, env, args, v)
 	if ignored := a.Choice.Ignored; len(ignored) > 0 {
 		v.Notes = append(v.Notes, report.Note{Severity: analyze.Info, Path: invocation.ShortList(ignored), Text: "no backup and no data directory"})
 	}

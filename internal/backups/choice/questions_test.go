@@ -138,3 +138,13 @@ func TestAnEmptyRotatedFileIsARunOfItsJob(t *testing.T) {
 	require.Len(t, series, 1)
 	assert.Equal(t, report.BackupBad, series[0].Verdict)
 }
+
+func TestFewWeekdaysAreOneJob(t *testing.T) {
+	for _, names := range []string{"Donnerstag Freitag Samstag", "lundi mardi"} {
+		f := testFolder{t, t.TempDir()}
+		for i, name := range strings.Fields(names) {
+			f.write("shop_"+name+".sql", night(10+i), dumpOf(night(10+i), "shop", "shop.orders=5"))
+		}
+		assert.Len(t, f.lateOn(14), 1, names)
+	}
+}

@@ -25,6 +25,14 @@ func (r *Result) raise(s *report.Series, a report.Alarm) {
 	r.AddUnmet(a.Text)
 }
 
+// WarnOf adds an alarm to the series of a name. quoted is the name in its text.
+func (r *Result) WarnOf(series, word, text string, quoted analyze.Name) {
+	if at := slices.IndexFunc(r.Backups.Series, func(s report.Series) bool { return s.Name == series }); at >= 0 {
+		r.raise(&r.Backups.Series[at], report.Alarm{Word: word, Text: text, IsWarning: true})
+		r.Backups.Names = append(r.Backups.Names, quoted)
+	}
+}
+
 // otherFailures returns the texts of Unmet that are no alarm of a series.
 func (r *Result) otherFailures() []string {
 	isAlarm := map[string]bool{}

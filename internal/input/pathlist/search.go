@@ -16,9 +16,9 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/kit/clutter"
+	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/mariabackup"
 	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
-	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 

@@ -100,6 +100,20 @@ func Read(fsys fs.FS, dir string) (*Dump, error) {
 	return d, nil
 }
 
+// Uncreated returns the databases that have files, but none that creates them. Releases before 0.9 write that for none.
+func (d *Dump) Uncreated() []string {
+	uncreated := slices.Clone(d.Databases)
+	for _, f := range d.Files {
+		if strings.Contains(f.Name, "-schema-create.sql") {
+			uncreated = slices.DeleteFunc(uncreated, func(name string) bool { return name == f.Database })
+		}
+	}
+	if len(uncreated) == len(d.Databases) {
+		return nil
+	}
+	return slices.DeleteFunc(uncreated, sqldump.IsSystemDatabase)
+}
+
 func (d *Dump) readMetadata(fsys fs.FS, name string) error {
 	f, err := fsys.Open(name)
 	if err != nil {

@@ -274,6 +274,9 @@ func (o *dumpOptions) patternsOfRest(r *pointintime.Refusal) (patterns []string)
 func (in *dumpInput) wholeRestore(paths []string) string {
 	flags := recovery.Line(" --until %s", in.options.Until)
 	if b := in.choice.Point.Backup; !b.IsOfWholeServer() { // without its name, the rehearsal would repeat this dump
+		if len(in.joined)+len(in.choice.Point.Replay.Unmet) > 0 { // a server with only that dump lacks the tables of the other databases
+			return "for the latest exact point of each database, add --or-earlier"
+		}
 		flags += recovery.Line(" --choose %s", b.Name)
 	}
 	return "to reach the point, copy the tables from a private server:\n" + recovery.Request{Paths: paths}.KeptRehearsal(flags)
