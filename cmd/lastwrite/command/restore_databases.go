@@ -131,10 +131,11 @@ func (l databaseLoad) arguments() string {
 	}
 
 	// Logs that were closed before the dumps add nothing, and dump refuses an --until that no log leads to.
-	if loaded[0].Point != nil && (l.options.Until != "" || slices.ContainsFunc(loaded, hasLaterTransactions)) {
+	isShort := l.hasReplay(func(r rows.Replay) bool { return !r.IsWhole() })
+	if loaded[0].Point != nil && (l.options.Until != "" || isShort || slices.ContainsFunc(loaded, hasLaterTransactions)) {
 		line += recovery.Line(" --until %s", cmp.Or(l.options.Until, "end"))
 	}
-	return line + prose.If(l.hasReplay(func(r rows.Replay) bool { return !r.IsWhole() }), " --or-earlier")
+	return line + prose.If(isShort, " --or-earlier")
 }
 
 func (l databaseLoad) clientOptions() string {
@@ -177,6 +178,10 @@ func (l databaseLoad) printAnswer(env invocation.Env, unread string) {
 		return
 	}
 
+	if undecided := lists.Where(all, func(p choice.Database) bool { return p.Undecided != nil }); len(undecided) > 0 {
+		names := prose.JoinFirst(lists.Map(undecided, func(p choice.Database) string { return p.Name }), prose.MostNamed)
+		invocation.PrintFolded(env, "  First  ", escape.Text("Choose and load the dump of "+names+", as stated below. Views of the rest may read it."))
+	}
 	if slices.ContainsFunc(loaded, hasEvents) || l.hasReplay(func(r rows.Replay) bool { return r.HasEvents }) {
 		invocation.PrintFolded(env, "  Do     ", "Keep event_scheduler OFF until you have checked the data. "+
 			"Otherwise the events run as soon as they are loaded.")

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
+	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
 const (
@@ -201,4 +202,17 @@ func TestEveryDumpWithoutAccountsGetsACommand(t *testing.T) {
 		assert.Contains(t, string(page), tt.ending, name)
 		assert.Contains(t, runPrintedDump(t, string(page)), "(7)", name)
 	}
+}
+
+func TestUndoOffersTheChildrenInOtherDumps(t *testing.T) {
+	folder := t.TempDir()
+	for database, key := range map[string]string{"shop": "", "billing": "`shop`.`t`", "archive": "`billing`.`t`", "wiki": ""} {
+		text := "-- MariaDB dump 10.19\n-- Host: localhost    Database: " + database + "\n-- Server version\t10.11.19-MariaDB\n" +
+			"CREATE TABLE `t` (\n  `a` int,\n  PRIMARY KEY (`a`)" + prose.If(key != "", ",\n  FOREIGN KEY (`a`) REFERENCES %s (`a`) ON DELETE CASCADE", key) +
+			"\n) ENGINE=InnoDB;\nINSERT INTO `t` VALUES (7);\n" + closingLine
+		require.NoError(t, os.WriteFile(filepath.Join(folder, database+"-2027-01-04.sql"), []byte(text), 0o600))
+	}
+
+	_, _, messages := cli.Run(t, "undo", folder, "--table", "shop.t")
+	assert.Contains(t, messages, " --table shop.t --table archive.t --table billing.t --put-back count")
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"time"
 
@@ -17,7 +18,9 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 func (o *dumpOptions) checkPutBack() error {
@@ -69,7 +72,12 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 	input := recovery.Words(args) + o.InputFlags()
 	_, isUndecided := errors.AsType[*invocation.UndecidedError](err)
 	advice := ""
+	children := childrenInOtherDumps(ctx, env, args, search, chosen.Point, o.Tables)
 	switch {
+	case err == nil && len(children) > 0:
+		flags := prose.If(hint == "", "%s", recovery.Line(" --until %s --or-earlier", search.Until))
+		advice = "\nthe dumps of other databases have children of these tables; to count the rows that the backups have and the live tables lack:\n" +
+			countCommand(input+flags, slices.Concat(o.Tables, children), chosen.Point.Origin().IsMySQL) + hint
 	case err == nil && chosen.Point != nil:
 		advice = "\n" + offerPutBack(chosen.Point, which, input, o.Tables) + hint
 	case isUndecided && len(o.Tables) == 0:
@@ -85,4 +93,43 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 		advice = "\n" + chosen.Refusal
 	}
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: cmp.Or(ctx.Err(), fmt.Errorf("%w%s", errNoTransactions, advice))}
+}
+
+// childrenInOtherDumps returns patterns for the tables that a cascade from the selected ones can reach, and that the dump of a point lacks.
+// The point may be nil.
+func childrenInOtherDumps(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, p *backups.Point, selected []string) []string {
+	if p == nil || p.Backup.Summary == nil || p.Backup.IsOfWholeServer() || len(selected) == 0 {
+		return nil
+	}
+
+	var each choice.Databases
+	o.Chooser = each.Choose
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
+	if err != nil {
+		return nil // the load then names the children that it meets
+	}
+	defer a.Close()
+
+	parents := map[sqldump.TableName][]sqldump.TableName{}
+	for _, part := range lists.Where(each.Parts, func(part choice.Database) bool { return part.Dump.Summary != nil }) {
+		maps.Copy(parents, part.Dump.Summary.Parents)
+	}
+
+	var patterns []string
+	isElsewhere := false
+	for found := -1; found < len(patterns); {
+		found = len(patterns)
+		reached := tables.NewSelection(slices.Concat(selected, patterns))
+		isReached := func(t sqldump.TableName) bool { return reached.Has(t.Database, t.Table) }
+		for child := range parents {
+			if !isReached(child) && slices.ContainsFunc(parents[child], isReached) {
+				patterns = append(patterns, patternOf(pointintime.Name{Database: child.Database, Object: child.Table}))
+				isElsewhere = isElsewhere || !slices.Contains(p.Backup.Summary.DatabaseNames, child.Database)
+			}
+		}
+	}
+	if !isElsewhere {
+		return nil
+	}
+	return slices.Sorted(slices.Values(patterns))
 }
