@@ -103,7 +103,18 @@ func TestPanelsOfTwoServersAreNotJoined(t *testing.T) {
 
 	status, page, _ := cli.Run(t, "restore", folder)
 	assert.Equal(t, 4, status)
-	assert.NotContains(t, string(page), "| mariadb")
+	assert.Equal(t, 2, strings.Count(string(page), "| mariadb"), "a command for each server")
+	assert.Contains(t, string(page), " --choose north/accounts/ann | mariadb")
+	assert.Contains(t, string(page), " --choose south/accounts/ben | mariadb")
+
+	status, sql, _ := cli.Run(t, "dump", folder)
+	assert.NotZero(t, status)
+	assert.Empty(t, sql)
+
+	status, sql, messages := cli.Run(t, "dump", folder, "--choose", "north/accounts/ann")
+	require.Zero(t, status, messages)
+	assert.Contains(t, string(sql), "USE `forum`")
+	assert.NotContains(t, string(sql), "library")
 }
 
 func TestOneDatabaseGetsTheCommandToo(t *testing.T) {
