@@ -46,7 +46,7 @@ func lostByRowRepair(t *testing.T, dir, query string, acknowledged ledger) int {
 }
 
 func passesCheck(file string) bool {
-	rows, err := readValues(file, "SELECT *, '' FROM pragma_integrity_check(1) WHERE (SELECT count(*) FROM sqlite_master) > 0")
+	rows, err := readValues(file, "SELECT *, '' FROM pragma_integrity_check WHERE (SELECT count(*) FROM sqlite_master) > 0")
 	_, isOK := rows["ok"]
 	return err == nil && isOK
 }

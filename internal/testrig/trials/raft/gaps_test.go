@@ -123,6 +123,7 @@ func (g *gapTrial) run() {
 		}
 		require.NoError(g, os.RemoveAll(o.dir))
 	}
+	assert.Positive(g, g.totals["repair by rows: gives a result"], "the rival has shown nothing")
 }
 
 // A gapOutcome is one damaged directory, and what the real server had after its repair.
@@ -265,7 +266,9 @@ func (g *gapTrial) compare(o gapOutcome) bool {
 	holds := assert.LessOrEqual(g, o.lost, best, "%s: the brute-force search keeps more", o.story)
 	g.totals["brute force: writes lost"] += best
 
-	byRows := min(best, lostByRowRepair(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger))
+	byRows := lostByRowRepair(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger)
+	g.totals["repair by rows: gives a result"] += min(len(o.ledger)-byRows, 1)
+	byRows = min(byRows, best) // an intact state needs no repair
 	holds = assert.LessOrEqual(g, o.lost, byRows, "%s: the repair by rows keeps more", o.story) && holds
 	g.totals["repair by rows: writes lost"] += byRows
 	g.totals["repair by rows: damages without a loss"] += 1 - min(byRows, 1)
