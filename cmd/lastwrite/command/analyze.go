@@ -55,6 +55,7 @@ not mean that the cluster is up.`,
 }
 
 func (o *analyzeOptions) run(ctx context.Context, env invocation.Env, args []string) error {
+	isRestorePage := o.IsRestore && len(o.Outputs) == 0 // Validate adds the default output
 	if err := o.ReportOptions.Validate(args); err != nil {
 		return err
 	}
@@ -78,6 +79,11 @@ func (o *analyzeOptions) run(ctx context.Context, env invocation.Env, args []str
 		return err
 	}
 	defer a.Close()
+	if isRestorePage {
+		if isDone, err := restoreOmitted(ctx, env, a, args, o.InputOptions); isDone {
+			return err
+		}
+	}
 	if err := o.WriteReports(ctx, env, a, invocation.Arguments(args), &o.InputOptions); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
+	"github.com/lastwrite/lastwrite/internal/backups/choice"
 )
 
 func newRestore(env invocation.Env) *cobra.Command {
@@ -43,7 +44,7 @@ The exit status is 1 if the logs do not reach the point, or no backup is intact.
 
 			hasScript := slices.ContainsFunc(preview.Outputs, wantsScript)
 			if hasScript || len(preview.Outputs) == 0 {
-				if isDone, err := restoreDatabases(cmd.Context(), env, args, preview.InputOptions, hasScript); isDone || err != nil {
+				if isDone, err := restoreDatabases(cmd.Context(), env, args, preview.InputOptions, choice.Databases{IsForRestore: true}, hasScript); isDone || err != nil {
 					return err
 				}
 			}

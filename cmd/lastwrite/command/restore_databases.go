@@ -17,7 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
-	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
@@ -25,8 +24,8 @@ import (
 
 // restoreDatabases answers for a job that dumps single databases. isDone is false for any other backups.
 // Such dumps have no accounts, so they are loaded into a running server, and replace none.
-func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, wantsScript bool) (isDone bool, err error) {
-	a, each, err := chooseDatabases(ctx, env, args, o)
+func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, each choice.Databases, wantsScript bool) (isDone bool, err error) {
+	a, each, err := chooseDatabases(ctx, env, args, o, each)
 	parts := each.Parts
 	if len(parts) == 0 {
 		return false, cmp.Or(err, context.Cause(ctx))
@@ -36,7 +35,7 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 
 	// The operator drops the live tables before the command runs, so that must not refuse.
 	load := planLoad(ctx, env, parts, args, o)
-	load.printAnswer(env, describeUnread(each))
+	load.page(describeUnread(each)).print(env)
 	for _, part := range load.parts {
 		if err := printDatabase(ctx, env, part, load.replays[part.Name], cmp.Or(o.Until, "end")); err != nil {
 			return true, err
@@ -53,12 +52,11 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 }
 
 // chooseDatabases returns the dump for each database, and the open analysis. It returns nothing for any other backups.
-func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (*invocation.Analysis, choice.Databases, error) {
+func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, each choice.Databases) (*invocation.Analysis, choice.Databases, error) {
 	if slices.Contains(args, "-") {
 		return nil, choice.Databases{}, nil
 	}
 
-	each := choice.Databases{IsForRestore: true}
 	o.Chooser, o.IsRestore, o.Quiet = each.Choose, false, true
 	o.ShowsChoice = false             // --choose names a dump, which is no node
 	env.Stderr = new(strings.Builder) // the usual way reports its errors itself
@@ -152,48 +150,45 @@ func (l databaseLoad) usesSystemZone() bool {
 	return l.hasReplay(func(r rows.Replay) bool { return r.UsesSystemZone })
 }
 
-func hasEvents(p choice.Database) bool {
-	return p.Dump.Summary != nil && slices.ContainsFunc(p.Dump.Summary.Objects, func(o sqldump.Object) bool { return o.Kind == sqldump.Event })
+func hasEvents(dump *backups.Backup) bool {
+	return dump.Summary != nil && slices.ContainsFunc(dump.Summary.Objects, func(o sqldump.Object) bool { return o.Kind == sqldump.Event })
 }
 
-func (l databaseLoad) printAnswer(env invocation.Env, unread string) {
+func (l databaseLoad) page(unread string) loadPage {
 	all, missed, loaded := l.present(), l.missed(), l.loaded()
 	if len(all) == 0 {
-		invocation.PrintFolded(env, "", "No database is left at that point. Choose an earlier one.")
-		return
+		return loadPage{headline: "No database is left at that point. Choose an earlier one."}
 	}
 
-	names := lists.Map(missed, func(p choice.Database) string { return p.Name })
-	headline := prose.Count(len(all), "database") + " can be restored."
+	page := loadPage{headline: restorable(len(all))}
 	if len(missed) > 0 {
-		headline = fmt.Sprintf("%d of %s can be restored to that point, and %s cannot.", len(all)-len(missed), prose.Count(len(all), "database"), prose.JoinFirst(names, 5))
+		names := prose.JoinFirst(lists.Map(missed, func(p choice.Database) string { return p.Name }), 5)
+		page.headline = fmt.Sprintf("%d of %s can be restored to that point, and %s cannot.", len(all)-len(missed), prose.Count(len(all), "database"), names)
 	}
-	invocation.PrintFolded(env, "", escape.Text(headline+prose.If(unread != "", " But %s.", unread)))
+	page.headline += prose.If(unread != "", " But %s.", unread)
 
 	hasLogs := slices.ContainsFunc(all, func(p choice.Database) bool { return p.Point != nil })
 	lost := prose.If(l.lacking() != "", "The load lacks changes of %s from before the point, as stated below. ", l.lacking())
-	invocation.PrintFolded(env, "  Loss   ", escape.Text(lost+"The files do not show how much was written after "+
-		prose.Either(hasLogs, "the point", "each dump")+". The dumps have no accounts or privileges."))
+	page.loss = lost + unknownLossAfter(hasLogs) + " The dumps have no accounts or privileges."
 	if len(loaded) == 0 {
-		return
+		return page
 	}
 
 	if undecided := lists.Where(all, func(p choice.Database) bool { return p.Undecided != nil }); len(undecided) > 0 {
 		names := prose.JoinFirst(lists.Map(undecided, func(p choice.Database) string { return p.Name }), prose.MostNamed)
-		invocation.PrintFolded(env, "  First  ", escape.Text("Choose and load the dump of "+names+", as stated below. Views of the rest may read it."))
+		page.first = "Choose and load the dump of " + names + ", as stated below. Views of the rest may read it."
 	}
-	if slices.ContainsFunc(loaded, hasEvents) || l.hasReplay(func(r rows.Replay) bool { return r.HasEvents }) {
-		invocation.PrintFolded(env, "  Do     ", "Keep event_scheduler OFF until you have checked the data. "+
-			"Otherwise the events run as soon as they are loaded.")
+	if slices.ContainsFunc(loaded, func(p choice.Database) bool { return hasEvents(p.Dump) }) || l.hasReplay(func(r rows.Replay) bool { return r.HasEvents }) {
+		page.do = append(page.do, keepEventsOff)
 	}
 	if l.usesSystemZone() {
-		invocation.PrintFolded(env, "  Do     ", "On another server than the source, give the client the source's system time zone, such as +02:00: "+replay.TimeZoneOption)
+		page.do = append(page.do, "On another server than the source, give the client the source's system time zone, such as +02:00: "+replay.TimeZoneOption)
 	}
 
 	which := prose.Either(len(loaded) < len(all), "only the rest", prose.Either(len(all) == 1, "it", "them"))
-	invocation.PrintFolded(env, "  Next   ", "Load "+which+" into a running server. The load stops at a table that exists, so drop or rename those first:")
-	client := prose.Either(strings.Contains(loaded[0].Dump.Server, "MariaDB"), "mariadb", "mysql")
-	fmt.Fprintln(env.Stdout, escape.Text("lastwrite "+l.arguments()+" | "+client+l.clientOptions()))
+	page.next = "Load " + which + " into a running server. " + stopsAtTables
+	page.command = "lastwrite " + l.arguments() + " | " + clientOf(loaded[0].Dump) + l.clientOptions()
+	return page
 }
 
 // describeExceptions returns a clause about the loaded databases that lack changes from before the point, "" if none does.
@@ -217,41 +212,29 @@ func (l databaseLoad) needsServer() bool {
 
 // printDatabase names the source of a database, and the destructive statements of its replay.
 func printDatabase(ctx context.Context, env invocation.Env, part choice.Database, r rows.Replay, until string) error {
-	row := func(kind, text string) {
-		if text != "" {
-			invocation.PrintFolded(env, fmt.Sprintf("  %-9s", kind), escape.Text(text))
-		}
-	}
-
-	fmt.Fprintf(env.Stdout, "\n%s\n", escape.Text(part.Name))
+	printSection(env, part.Name)
 	if part.Undecided != nil {
 		choices := recovery.Line(". For the choices, run lastwrite dump with --table %s", tables.Pattern(part.Name+".*"))
-		row("cannot", part.Undecided.Reason+prose.If(len(part.Undecided.Options) > 0, "%s", choices))
+		printRow(env, "cannot", part.Undecided.Reason+prose.If(len(part.Undecided.Options) > 0, "%s", choices))
 		return nil
 	}
-	row("to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))
-	row("from", part.Source.Needs())
-	row("warning", part.Passed)
+	printRow(env, "to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))
+	printRow(env, "from", part.Source.Needs())
+	printRow(env, "warning", part.Passed)
 	if r.Failure != nil {
-		row("cannot", strings.ReplaceAll(r.Failure.Error(), "\n", "; "))
+		printRow(env, "cannot", strings.ReplaceAll(r.Failure.Error(), "\n", "; "))
 		return nil
 	}
 
 	flags := recovery.Line("--table %s --until %s", tables.Pattern(part.Name+".*"), until)
-	row("cannot", prose.If(r.Obstacle != "", "go further, and loses its later changes: %s", r.Obstacle)+
+	printRow(env, "cannot", prose.If(r.Obstacle != "", "go further, and loses its later changes: %s", r.Obstacle)+
 		prose.If(r.Obstacle != "" && part.Shortfall == "", ". For the other ways, run lastwrite dump with %s", flags))
-	for _, text := range r.Losses {
-		row("loses", text)
-	}
-	for _, text := range r.Caveats {
-		row("warning", text)
-	}
+	printRow(env, "loses", r.Losses...)
+	printRow(env, "warning", r.Caveats...)
 
 	selection := tables.NewSelection([]string{tables.Pattern(part.Name + ".*")})
 	found, err := pointintime.FindDestructions(ctx, &part.Source.Replay, selection)
-	for _, line := range pointintime.DescribeDestructions(found, new(analyze.Names)) {
-		row("replays", line)
-	}
+	printRow(env, "replays", pointintime.DescribeDestructions(found, new(analyze.Names))...)
 	return err
 }
 

@@ -103,18 +103,19 @@ func TestPanelsOfTwoServersAreNotJoined(t *testing.T) {
 
 	status, page, _ := cli.Run(t, "restore", folder)
 	assert.Equal(t, 4, status)
-	assert.Equal(t, 2, strings.Count(string(page), "| mariadb"), "a command for each server")
-	assert.Contains(t, string(page), " --choose north/accounts/ann | mariadb")
-	assert.Contains(t, string(page), " --choose south/accounts/ben | mariadb")
+	assert.NotContains(t, string(page), "| mariadb")
+	assert.Contains(t, string(page), " --choose north/accounts/ann\n")
+	assert.Contains(t, string(page), " --choose south/accounts/ben\n")
 
 	status, sql, _ := cli.Run(t, "dump", folder)
 	assert.NotZero(t, status)
 	assert.Empty(t, sql)
 
-	status, sql, messages := cli.Run(t, "dump", folder, "--choose", "north/accounts/ann")
+	status, page, messages := cli.Run(t, "restore", folder, "--choose", "north/accounts/ann")
 	require.Zero(t, status, messages)
-	assert.Contains(t, string(sql), "USE `forum`")
-	assert.NotContains(t, string(sql), "library")
+	chosen := runPrintedDump(t, string(page))
+	assert.Contains(t, chosen, "USE `forum`")
+	assert.NotContains(t, chosen, "library")
 }
 
 func TestOneDatabaseGetsTheCommandToo(t *testing.T) {
@@ -209,9 +210,32 @@ func TestEveryDumpWithoutAccountsGetsACommand(t *testing.T) {
 		text := "-- MariaDB dump 10.19\n" + tt.head + "-- Server version\t10.11.19-MariaDB\nCREATE TABLE `t` (a int);\nINSERT INTO `t` VALUES (7);\n" + closingLine
 		require.NoError(t, os.WriteFile(filepath.Join(folder, "all-2027-01-04.sql"), []byte(text), 0o600))
 
-		_, page, _ := cli.Run(t, "restore", folder)
+		status, page, _ := cli.Run(t, "restore", folder)
+		assert.Zero(t, status, name)
+		assert.Regexp(t, `^1 database can be restored.\n  Loss `, string(page), name)
 		assert.Contains(t, string(page), tt.ending, name)
 		assert.Contains(t, runPrintedDump(t, string(page)), "(7)", name)
+	}
+}
+
+func TestNoLoadGoesBeyondThePoint(t *testing.T) {
+	for name, head := range map[string]string{"all that its account can see": "-- Host: localhost    Database: \nUSE `wiki`;\n", "no database": ""} {
+		folder := t.TempDir()
+		for day, row := range map[string]string{"04": "(7)", "08": "(9)"} {
+			text := "-- MariaDB dump 10.19\n" + head + "-- Server version\t10.11.19-MariaDB\nCREATE TABLE `t` (a int);\nINSERT INTO `t` VALUES " + row + ";\n" +
+				strings.Replace(closingLine, "01-04", "01-"+day, 1)
+			require.NoError(t, os.WriteFile(filepath.Join(folder, "all-2027-01-"+day+".sql"), []byte(text), 0o600))
+		}
+
+		status, page, _ := cli.Run(t, "restore", folder, "--until", "2027-01-06T12:00:00")
+		assert.Equal(t, 1, status, "%s\n%s", name, page)
+		sql := runPrintedDump(t, string(page))
+		assert.Contains(t, sql, "(7)", name)
+		assert.NotContains(t, sql, "(9)", name)
+
+		status, page, _ = cli.Run(t, "restore", folder, "--until", "2027-01-02T12:00:00")
+		assert.NotZero(t, status, name)
+		assert.NotContains(t, string(page), "| mariadb", name)
 	}
 }
 

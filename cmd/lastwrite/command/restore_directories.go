@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"os/exec"
 	"slices"
@@ -18,7 +17,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/logs/tally"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
-	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/frm"
@@ -27,17 +25,35 @@ import (
 	"github.com/lastwrite/lastwrite/report/rehearsal"
 )
 
-// writeLoad writes the script that loads dumps with files for each table into a running server.
+// restoreDirectories answers for dumps with files for each table.
+func restoreDirectories(ctx context.Context, env invocation.Env, a *invocation.Analysis) error {
+	chosen := a.Choice.Directories
+	if obstacle := chosen.Obstacle; obstacle.Reason != "" {
+		loadPage{headline: "These dumps cannot be restored as they are: " + obstacle.Reason + ".", next: prose.Sentence(obstacle.Accept)}.print(env)
+		return &invocation.Exit{Status: invocation.ExitFindings}
+	}
+
+	load, err := loadOfDirectories(chosen)
+	if err != nil {
+		return err
+	}
+	next := analyze.BlockLine{Text: "Write the script that loads them:", Run: chosen.Command}
+	if err := printDirectories(ctx, env, a.Choice, load, next); err != nil {
+		return err
+	}
+
+	if hasErrors := printOtherProblems(env, a, chosen.Paths...); hasErrors {
+		return &invocation.Exit{Status: invocation.ExitFindings}
+	}
+	return nil
+}
+
+// writeLoad writes the script that loads them into a running server.
 func writeLoad(ctx context.Context, env invocation.Env, chosen *choice.Choice, o *planOptions) error {
 	if len(o.SSHNodes) > 0 {
 		return invocation.Usage("--ssh is not for a dump with files for each table: its script uses the client, and takes options for that")
 	}
-	points := chosen.Directories.Points
-	source, directories, err := sourceOfDirectories(chosen.Directories)
-	if err != nil {
-		return err
-	}
-	destructions, err := pointintime.FindDestructions(ctx, &points[0].Replay, nil)
+	load, err := loadOfDirectories(chosen.Directories)
 	if err != nil {
 		return err
 	}
@@ -46,32 +62,48 @@ func writeLoad(ctx context.Context, env invocation.Env, chosen *choice.Choice, o
 	if err != nil {
 		return err
 	}
-	load := restore.LoadDirectories(source, directories)
 	if err := invocation.WriteNew(o.Output, rehearsal.LoadScript(load, origin)); err != nil {
 		return err
 	}
 
-	printLabelled(env, "warning", chosen.Directories.Warnings...)
-	printLabelled(env, "to", load.Point)
-	printLabelled(env, "from", load.From)
-	if chosen.Skipped != nil {
-		printLabelled(env, "skips", chosen.Skipped.Text)
-	}
-	printLabelled(env, "replays", pointintime.DescribeDestructions(destructions, new(analyze.Names))...)
-	printLabelled(env, "lacks", prose.Either(directories[0].IsOfMydumper, "the accounts, and any routines, triggers or events that the job did not dump",
-		"the accounts, the default character set of each database, and the routines, events and sequences, which the job printed instead"))
-	printLabelled(env, "needs", "a running server without "+prose.Either(load.NeedsEmptyServer, "other", "these")+" databases"+
-		prose.If(directories[0].IsOfMydumper || source.Set.Transactions > 0, ", and with event_scheduler OFF until you have checked the data"))
-
-	fmt.Fprintf(env.Stdout, "\nwritten to %s; nothing has changed yet. Run it, with any options for the client:\n  %s\n",
-		escape.Text(o.Output), escape.Text(recovery.Line("sh %s", o.Output)))
-	return nil
+	next := analyze.BlockLine{Text: "The script is written, and nothing has changed yet. Run it, with any options for the client:", Run: recovery.Line("sh %s", o.Output)}
+	return printDirectories(ctx, env, chosen, load, next)
 }
 
-func printLabelled(env invocation.Env, label string, texts ...string) {
-	for _, text := range texts {
-		invocation.PrintFolded(env, fmt.Sprintf("%-9s", label), escape.Text(text))
+func loadOfDirectories(chosen *choice.Directories) (restore.Load, error) {
+	source, directories, err := sourceOfDirectories(chosen)
+	if err != nil {
+		return restore.Load{}, err
 	}
+	return restore.LoadDirectories(source, directories), nil
+}
+
+func printDirectories(ctx context.Context, env invocation.Env, chosen *choice.Choice, load restore.Load, next analyze.BlockLine) error {
+	points := chosen.Directories.Points
+	destructions, err := pointintime.FindDestructions(ctx, &points[0].Replay, nil)
+	if err != nil {
+		return err
+	}
+
+	databases := analyze.Gather(points, func(p *backups.Point) []string { return choice.ApplicationDatabases(p.Backup) })
+	isOfMydumper, hasLogs := points[0].Backup.IsOfMydumper(), points[0].Replay.Transactions > 0
+	lacks := prose.Either(isOfMydumper, "the accounts, and any routines, triggers or events that the job did not dump",
+		"the accounts, the default character set of each database, and the routines, events and sequences, which the job printed instead")
+	needs := "Use a running server without " + prose.Either(load.NeedsEmptyServer, "other", "these") + " databases."
+	loadPage{
+		headline: restorable(len(databases)), loss: unknownLossAfter(hasLogs) + " The load lacks " + lacks + ".",
+		do: []string{needs, prose.If(isOfMydumper || hasLogs, keepEventsOff)}, next: next.Text, command: next.Run,
+	}.print(env)
+
+	printSection(env, prose.JoinFirst(databases, prose.MostNamed))
+	printRow(env, "to", load.Point)
+	printRow(env, "from", load.From)
+	if chosen.Skipped != nil {
+		printRow(env, "skips", chosen.Skipped.Text)
+	}
+	printRow(env, "warning", chosen.Directories.Warnings...)
+	printRow(env, "replays", pointintime.DescribeDestructions(destructions, new(analyze.Names))...)
+	return nil
 }
 
 func rehearseDirectories(ctx context.Context, env invocation.Env, chosen *choice.Directories) (restore.Rehearsal, error) {
@@ -80,7 +112,7 @@ func rehearseDirectories(ctx context.Context, env invocation.Env, chosen *choice
 		return restore.Rehearsal{}, err
 	}
 
-	printLabelled(env, "warning", chosen.Warnings...)
+	printAfter(env, "warning  ", chosen.Warnings...)
 	changes, err := tally.Of(ctx, &chosen.Points[0].Replay)
 	return restore.RehearseDirectories(source, directories, changes), err
 }

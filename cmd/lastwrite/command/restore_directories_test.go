@@ -25,8 +25,9 @@ func TestNoDirectoryIsLeftOutInSilence(t *testing.T) {
 	write("forum", "1\n")
 	write("library", "2\n")
 
-	_, page, _ := cli.Run(t, "restore", folder)
-	assert.Contains(t, string(page), " -o load.sh")
+	status, page, _ := cli.Run(t, "restore", folder)
+	assert.Zero(t, status)
+	assert.Regexp(t, `(?s)^2 databases can be restored.\n  Loss .* -o load.sh\n\nforum and library\n`, string(page))
 
 	script := filepath.Join(t.TempDir(), "load.sh")
 	status, _, messages := cli.Run(t, "restore", folder, "-o", script)
@@ -37,6 +38,9 @@ func TestNoDirectoryIsLeftOutInSilence(t *testing.T) {
 	assert.Contains(t, string(text), "'`library`'")
 
 	write("forum", "1") // it ends inside a row
+	status, page, _ = cli.Run(t, "restore", folder)
+	assert.Equal(t, 1, status)
+	assert.Contains(t, string(page), "forum cannot be restored")
 	for _, flags := range [][]string{nil, {"--rehearse"}} {
 		script = filepath.Join(t.TempDir(), "load.sh")
 		status, _, messages = cli.Run(t, append([]string{"restore", folder, "-o", script}, flags...)...)

@@ -78,7 +78,7 @@ var flagsOfHosts = []string{"ssh", "onto", "host", "steps"}
 
 // chooseRehearsal tries the kinds of restores in the order of the command itself.
 func chooseRehearsal(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions) (restore.Rehearsal, error) {
-	a, each, err := chooseDatabases(ctx, env, args, o)
+	a, each, err := chooseDatabases(ctx, env, args, o, choice.Databases{IsForRestore: true})
 
 	// Where dump cannot replay the logs, it advises this rehearsal of a named backup: a server replays them then.
 	load := planLoad(ctx, env, each.Parts, args, o)

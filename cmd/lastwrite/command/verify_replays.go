@@ -28,7 +28,7 @@ func (o *verifyOptions) checkReplays(ctx context.Context, env invocation.Env, ar
 	var each choice.Databases
 	if size <= backups.SmallHistory {
 		var a *invocation.Analysis
-		if a, each, _ = chooseDatabases(ctx, env, args, options); a == nil { // the verdicts have its errors
+		if a, each, _ = chooseDatabases(ctx, env, args, options, choice.Databases{IsForRestore: true}); a == nil { // the verdicts have its errors
 			return
 		}
 		defer a.Close()

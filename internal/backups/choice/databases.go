@@ -13,6 +13,8 @@ import (
 type Databases struct {
 	// IsForRestore takes the dumps as verify judges them, and follows the logs, if there are any, without a target too.
 	IsForRestore bool
+	// ReadsAny also reads a dump whose first lines suggest a whole server. It may still lack the accounts.
+	ReadsAny bool
 
 	Parts []Database // nil unless the paths have such dumps of one server
 
@@ -33,7 +35,7 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 	c := newComparingChooser(ctx, list, r)
 	c.verifier.RewritesStatements = !d.IsForRestore
 	f := c.folder
-	if c.hasNodes() || d.IsForRestore && !f.MayHaveDumpsOfEachDatabase(ctx) {
+	if c.hasNodes() || d.IsForRestore && !d.ReadsAny && !f.MayHaveDumpsOfEachDatabase(ctx) {
 		return &c.Choice, nil
 	}
 

@@ -17,6 +17,8 @@ type Directories struct {
 	Points   []*backups.Point // only a single one can have logs
 	Obstacle analyze.Obstacle
 	Warnings []string // clauses
+	Command  string   // writes the script
+	Paths    []string // of all good ones, also the older and those of system databases
 }
 
 func isDirectory(b *backups.Backup) bool { return b.Kind == backups.Dump && b.IsDir }
@@ -42,8 +44,15 @@ func (c *chooser) chooseDirectories(ctx context.Context) error {
 		}
 		c.noteSkipped(p.Backup)
 	}
-	if len(points) > 0 {
-		c.Directories = &Directories{points, c.obstacleOfDirectories(points), c.warningsOfDirectories(points)}
+	if len(points) == 0 {
+		return nil
+	}
+
+	good := lists.Where(c.folder.Backups, func(b *backups.Backup) bool { return isDirectory(b) && b.IsGood() })
+	c.Directories = &Directories{
+		Points: points, Obstacle: c.obstacleOfDirectories(points), Warnings: c.warningsOfDirectories(points),
+		Command: c.restoreLine(lists.First(c.folder.Backups, c.isChosen)) + " -o load.sh",
+		Paths:   lists.Map(good, func(b *backups.Backup) string { return b.Path }),
 	}
 	return nil
 }
@@ -93,16 +102,4 @@ func (c *chooser) obstacleOfDirectories(points []*backups.Point) analyze.Obstacl
 		return obstacle
 	}
 	return analyze.Obstacle{}
-}
-
-// loadLine returns the command that writes the script for the directories.
-func (c *chooser) loadLine(paths recovery.Request) string {
-	line := paths.Line("restore")
-	if c.Target.IsSet() {
-		line += recovery.Line(" --until %s", c.Target.Text)
-	}
-	if b := lists.First(c.folder.Backups, c.isChosen); b != nil {
-		line += recovery.Line(" --choose %s", b.Name)
-	}
-	return line + " -o load.sh"
 }

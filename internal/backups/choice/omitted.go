@@ -3,7 +3,6 @@ package choice
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -19,33 +18,42 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 	cause, advice := whyOmitted(b)
 	note := report.Note{Severity: severity, Path: b.Path, Text: describeOmission(b)}
 
-	paths := recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}
-	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: paths.Line("verify")}}
+	note.Refusal = analyze.Refusal{Cause: cause, Do: advice, Next: analyze.BlockLine{Text: "To check all backups, run:", Run: c.line("verify")}}
 	note.Refusal.Loss = prose.If(isLoadable(b), "The files do not show how much was written after the backups.")
-	if isLoadable(b) && b.Summary.Application.Tables > 0 && b.Lack() == nil {
-		note.Refusal.Do, note.Refusal.Next = "Load the dump into a running server", loadOf(b, paths)
+	if HasLoad(b) {
+		note.Refusal.Do = "Load the dump into a running server"
+		note.Refusal.Next = analyze.BlockLine{Text: "For the command that loads " + b.Name + ", run:", Run: c.restoreLine(b)}
 	}
 	if b.Outcome() == report.BackupBad {
 		note.Refusal.Next.Text = "Use another backup. To find a good one, give the folder of your backups to this command:"
 	}
 	if c.Directories != nil && isDirectory(b) && b.IsGood() {
 		note.Refusal.Do = "Load the dump into a running server that lacks its databases"
-		note.Refusal.Next = analyze.BlockLine{Text: "Write a script that does so:", Run: c.loadLine(paths)}
+		note.Refusal.Next = analyze.BlockLine{Text: "Write a script that does so:", Run: c.Directories.Command}
 	}
 	c.BackupNotes = append(c.BackupNotes, note)
 }
 
-// loadOf returns the command that loads a dump without accounts, and the logs that continue it.
-func loadOf(b *backups.Backup, paths recovery.Request) analyze.BlockLine {
-	line := analyze.BlockLine{Text: "The load stops at a table that exists, so drop or rename those first:"}
-	line.Run = paths.Line("dump") + recovery.Line(" --choose %s", b.Name) + prose.If(isContinuedByLogs(b), " --until end")
-	line.Run += " | " + prose.Either(strings.Contains(b.Server, "MariaDB"), "mariadb", "mysql") + prose.If(b.Summary.NeedsComments.Kind != "", " --comments")
+// line returns a command with the paths of the request.
+func (c *chooser) line(command string) string {
+	return recovery.Request{Paths: lists.Map(c.folder.List.Paths, func(p pathlist.Path) string { return p.Path })}.Line(command)
+}
 
-	if len(b.Summary.DatabaseNames) == 0 {
-		line.Text = "The dump names no database. Create an empty one, and give the client its name:"
-		line.Run += " DATABASE"
+// restoreLine keeps the requested point, without which the restore would repeat a mistake. b may be nil.
+func (c *chooser) restoreLine(b *backups.Backup) string {
+	line := c.line("restore")
+	if c.Target.IsSet() {
+		line += recovery.Line(" --until %s", c.Target.Text)
+	}
+	if b != nil {
+		line += recovery.Line(" --choose %s", b.Name)
 	}
 	return line
+}
+
+// HasLoad reports whether restore prints a command that loads a backup into a running server.
+func HasLoad(b *backups.Backup) bool {
+	return isLoadable(b) && b.Summary.Application.Tables > 0 && b.Lack() == nil
 }
 
 func describeOmission(b *backups.Backup) string {

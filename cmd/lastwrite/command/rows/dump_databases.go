@@ -37,7 +37,7 @@ func dumpEachDatabase(ctx context.Context, env invocation.Env, args []string, o 
 		return refusal
 	}
 
-	each := choice.Databases{IsForRestore: o.OrEarlier} // restore has forecast the result of that flag
+	each := choice.Databases{IsForRestore: o.OrEarlier, ReadsAny: true} // restore has forecast the result of that flag
 	search := o.InputOptions
 	search.Chooser, search.Names = each.Choose, []string{o.Node}
 	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &search)
