@@ -114,5 +114,11 @@ func loadDump(text []byte) ([]byte, error) {
 	if s, err := sqlitedump.Read(bytes.NewReader(text)); err != nil || !s.IsComplete || s.BrokenLine > 0 {
 		return nil, errors.New("the SQL dump is incomplete or damaged; lastwrite verify says where")
 	}
-	return sqlite.Load(string(plain.DecodedBytes(text)), ondisk.ServerPage)
+
+	// The servers end no statement with CR. If ssh -t or Windows did, the lines within values, such as keys, have it too.
+	sql := string(plain.DecodedBytes(text))
+	if strings.Contains(sql, "\nBEGIN TRANSACTION;\r\n") {
+		sql = strings.ReplaceAll(sql, "\r\n", "\n")
+	}
+	return sqlite.Load(sql, ondisk.ServerPage)
 }

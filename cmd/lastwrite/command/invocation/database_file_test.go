@@ -1,8 +1,10 @@
 package invocation
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -31,6 +33,13 @@ func TestTheDatabaseMayBeADump(t *testing.T) {
 	require.NoError(t, err)
 	tables, _ := sqlite.ReadTables("", image, nil, "schema")
 	assert.Len(t, tables["schema"], 1)
+
+	twoLines := incusDump + "INSERT INTO schema VALUES(2,74,'a\nb');\nCOMMIT;\n"
+	image, err = read(twoLines)
+	require.NoError(t, err)
+	converted, err := read(strings.ReplaceAll(twoLines, "\n", "\r\n"))
+	require.NoError(t, err)
+	assert.True(t, bytes.Equal(image, converted), "the ends of lines change no value")
 
 	_, err = read(incusDump)
 	require.ErrorContains(t, err, "incomplete")
