@@ -193,7 +193,8 @@ func (f *Folder) groupItems(items []*item) {
 	f.assignJobs(all)
 	for i, it := range items {
 		// Dumps that start with different databases may be of different servers. Only reading one of each shows that.
-		it.group = all[i].job + all[i].slot + prose.If(it.head.FirstOfAll != "", "\x00%s", it.head.FirstOfAll)
+		it.group = all[i].job + prose.If(it.head.FirstOfAll != "", "\x00%s", it.head.FirstOfAll)
+		it.group += prose.If(!f.Latest, "%s", all[i].slot) // a restore asks between slots, and a check takes the newest of the job
 		it.group += prose.If(!it.IsArgument(), "\x00%d", it.Argument)
 	}
 
