@@ -213,9 +213,34 @@ func (w *written) alone(t *testing.T) {
 	}
 }
 
-// expected are the rows that were measured for the data of an output
-// directory.
+// expected are the rows of an output directory. No server ever had those of a rebuilt database, so they are what the library
+// reads from the base, which must be more than the repair without the later entries had.
 func (w *written) expected(t *testing.T, node string) map[string]reallib.Tables {
+	t.Helper()
+	if !strings.Contains(w.file.Plan.Unproven, "rebuilt from its readable rows") {
+		return w.measured(t, node)
+	}
+
+	base := w.file.Plan.Base
+	m := w.member(t, filepath.Join(w.dir, base), base)
+	rebuilt, err := w.lib.Rows(t.Context(), m.Dir, m.ID, m.Address, w.c.Cowsql.Databases)
+	require.NoError(t, err)
+	assert.Greater(t, countRows(rebuilt), countRows(w.measured(t, base)))
+	return rebuilt
+}
+
+func countRows(databases map[string]reallib.Tables) (rows int64) {
+	for _, tables := range databases {
+		for _, table := range tables {
+			rows += table.Rows
+		}
+	}
+	return rows
+}
+
+// measured are the rows that were measured for the data of an output
+// directory.
+func (w *written) measured(t *testing.T, node string) map[string]reallib.Tables {
 	t.Helper()
 	source := node
 	other := func(from string) bool { return from != node }

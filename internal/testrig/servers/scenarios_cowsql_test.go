@@ -96,7 +96,7 @@ func TestScenarioC1PastLastSnapshot(t *testing.T) {
 			r := cowsqlScenario(t, name)
 			cluster := r.report(t).Clusters[0]
 			w := r.carryOut(t, cluster, cluster.Plans[0])
-			assert.Equal(t, hasPeers, len(w.file.Plan.Loses) == 0)
+			assert.Equal(t, hasPeers, len(w.file.Plan.Loses) == 0 && w.file.Plan.Unproven == "")
 			w.together(t)
 		})
 	}
