@@ -80,7 +80,7 @@ func TestHostileNames(t *testing.T) {
 			if r.hasLateDump { // otherwise the input lacks objects of the source
 				r.loadDump("dump of a dump", "", "late")
 			}
-			r.pasteReplayLine()
+			r.loadFiles()
 			r.loadDump("dump --until", "", "sql", "--until", "end")
 			r.loadDump("dump --until --table", "plain", "sql", "--until", "end", "--table", "*.plain*")
 			r.undo("undo from logs")
@@ -133,11 +133,8 @@ func (r *namesRound) liveADay(random *rand.Rand) {
 	}
 
 	file, offset := r.logPosition()
-	r.mustSh(`mkdir sql files files/dump && cd files/dump && now=$(date '+%F %T') &&
-		printf 'Started dump at: %s\nSHOW MASTER STATUS:\n\tLog: %s\n\tPos: %s\n\nFinished dump at: %s\n' "$now" "$2" "$3" "$now" > metadata &&
-		echo 'CREATE DATABASE shop;' > shop-schema-create.sql &&
-		echo 'CREATE TABLE orders (id INT PRIMARY KEY, note VARCHAR(99));' > shop.orders-schema.sql &&
-		echo "INSERT INTO orders VALUES (1, 'a');" > shop.orders.sql`, "", file, offset)
+	r.mustSh("mkdir sql")
+	r.writeFiles("files", "shop", file, offset)
 
 	r.site.afterWrite = r.noteState
 	r.site.addObjects()
@@ -152,6 +149,15 @@ func (r *namesRound) liveADay(random *rand.Rand) {
 	r.hasLateDump = status == 0
 }
 
+// writeFiles leaves a dump of mydumper in a folder, with the first table of a site.
+func (r *namesRound) writeFiles(folder, database, log, offset string) {
+	r.mustSh(`mkdir -p "$1/dump" && cd "$1/dump" && now=$(date '+%F %T') &&
+		printf 'Started dump at: %s\nSHOW MASTER STATUS:\n\tLog: %s\n\tPos: %s\n\nFinished dump at: %s\n' "$now" "$3" "$4" "$now" > metadata &&
+		printf 'CREATE DATABASE \140%s\140;\n' "$2" > "$2-schema-create.sql" &&
+		echo 'CREATE TABLE orders (id INT PRIMARY KEY, note VARCHAR(99));' > "$2.orders-schema.sql" &&
+		echo "INSERT INTO orders VALUES (1, 'a');" > "$2.orders.sql"`, folder, database, log, offset)
+}
+
 func (r *namesRound) archiveLogs() {
 	r.source.run(r.T, "FLUSH BINARY LOGS")
 	r.mustSh(`cp "$1"/bin.*[0-9] sql && cp "$1"/bin.*[0-9] files`, r.source.path("data"))
@@ -160,7 +166,6 @@ func (r *namesRound) archiveLogs() {
 var (
 	offeredPoint = regexp.MustCompile(`--until\s+(bin\.\d+:\d+)`)
 	keptServer   = regexp.MustCompile(`(?s) -S (\S+)\n.*sh '(.*/end.sh)'`)
-	replayLine   = regexp.MustCompile(`(?m)\b(mariadb-binlog|mysqlbinlog) --start-position=\d+ --stop-position=(\d+) .* --binary-mode$`)
 )
 
 // rehearseLogs runs the code that decodes and loads in recover.sh and the typed steps too.
@@ -203,22 +208,26 @@ func (r *namesRound) runRehearsal(want []string, outcome string) {
 	r.outcomes[outcome]++
 }
 
-func (r *namesRound) pasteReplayLine() {
-	_, out := r.sh("lastwrite dump files --until end")
-	line := replayLine.FindStringSubmatch(out)
-	if !assert.NotNil(r, line, out) {
-		return
+// loadFiles replays the logs on the dump of mydumper, in a running server.
+func (r *namesRound) loadFiles() {
+	want, outcome := r.final, "load.sh: whole"
+	if status, out := r.sh("rm -f load.sh; lastwrite restore files -o load.sh"); status != 0 {
+		point := offeredPoint.FindStringSubmatch(out)
+		require.NotNil(r, point, out)
+		r.mustSh(`lastwrite restore files --until "$1" -o load.sh`, point[1])
+		want, outcome = r.statesAt[point[1]], "load.sh: up to the offered point"
+		assert.True(r, r.site.hasHidden, "a needless refusal: %s", out)
 	}
 
+	r.runLoad()
+	assert.Equal(r, want, contentsOf(r.T, r.target.db), outcome)
+	r.outcomes[outcome]++
+}
+
+func (r *namesRound) runLoad() {
 	empty(r.T, r.target.db)
-	if r.target.isMySQL() { // 9.6 has GTIDs by default, and would skip those of an earlier round
-		r.target.run(r.T, "RESET BINARY LOGS AND GTIDS")
-	}
-	newHostileSite(r.T, r.target.path("s"), nil)
-	r.mustSh(`mariadb() { command mariadb --no-defaults -uroot -S "$socket" "$@"; }; mysql() { command mysql --no-defaults -uroot -S "$socket" "$@"; }; `+line[0],
-		r.target.path("s"))
-	assert.Equal(r, r.statesAt["bin.000001:"+line[2]], contentsOf(r.T, r.target.db), line[0])
-	r.outcomes["printed line: "+prose.Either(strings.Contains(line[0], "sed"), "filtered", "plain")]++
+	r.target.run(r.T, prose.Either(r.target.isMySQL(), "RESET BINARY LOGS AND GTIDS", "RESET MASTER")) // MySQL would skip the GTIDs of an earlier round
+	r.mustSh(`sh load.sh --no-defaults -uroot -S "$1"`, r.target.path("s"))
 }
 
 // allowPartial is the option with which the operator accepts a load that lacks something.

@@ -98,7 +98,7 @@ func TestPackedEvents(t *testing.T) {
 			r.liveADay(rand.New(rand.NewPCG(drawn, uint64(number))))
 
 			r.rehearseLogs()
-			r.pasteReplayLine()
+			r.loadFiles()
 			if !source.isMySQL() {
 				r.replayLogOfTarget()
 			}
@@ -114,18 +114,14 @@ func TestPackedEvents(t *testing.T) {
 
 // replayLogOfTarget checks that a server logs all rows that the filtered replay applies, as its replicas and Galera need.
 func (r *namesRound) replayLogOfTarget() {
-	_, out := r.sh("lastwrite dump files --until end")
-	line := replayLine.FindString(out)
-	require.Contains(r, line, "Partial_rows")
+	r.mustSh("grep -q Partial_rows load.sh")
 
-	empty(r.T, r.target.db)
-	r.target.run(r.T, "RESET MASTER")
-	newHostileSite(r.T, r.target.path("s"), nil)
-	r.mustSh(`mariadb() { command mariadb --no-defaults -uroot -S "$socket" "$@"; }; `+line, r.target.path("s"))
-	filter := strings.Split(line, " | ")[1] // the target logs the same names
-	r.mustSh(`mariadb-binlog --no-defaults --skip-gtid-strict-mode "$1"/bin.*[0-9] | `+filter+` > again.sql`, r.target.path("data"))
-	empty(r.T, r.target.db)
-	r.mustSh("client --binary-mode < again.sql", r.target.path("s"))
+	// The log of the target has the whole load, so any other database does as its base.
+	r.writeFiles("again", "base", "bin.000001", "4")
+	r.target.run(r.T, "FLUSH BINARY LOGS")
+	r.mustSh(`cp "$1"/bin.*[0-9] again && rm load.sh && lastwrite restore again -o load.sh`, r.target.path("data"))
+	r.runLoad()
+	r.target.run(r.T, "DROP DATABASE base")
 	assert.Equal(r, r.final, contentsOf(r.T, r.target.db))
 }
 
