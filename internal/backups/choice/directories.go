@@ -57,7 +57,7 @@ func (c *chooser) chooseDirectories(ctx context.Context) error {
 	return nil
 }
 
-// warningsOfDirectories names the other jobs: if a database of --dir has only views, each of their files counts as one.
+// warningsOfDirectories names the unused logs, and the other jobs: if a database of --dir has only views, each of their files counts as one.
 func (c *chooser) warningsOfDirectories(points []*backups.Point) []string {
 	var others []string
 	for _, s := range c.folder.Series {
@@ -69,7 +69,8 @@ func (c *chooser) warningsOfDirectories(points []*backups.Point) []string {
 	}
 
 	omission := prose.If(len(others) > 0, "the script does not load %s", prose.JoinFirst(others, prose.MostNamed))
-	return lists.Where([]string{omission, points[0].Caveat(), points[0].Junction()}, func(text string) bool { return text != "" })
+	unusedLogs := lists.Map(c.folder.Unused, func(u backups.UnusedLogs) string { return u.Text })
+	return lists.Where(append([]string{omission, points[0].Caveat(), points[0].Junction()}, unusedLogs...), func(text string) bool { return text != "" })
 }
 
 func (c *chooser) obstacleOfDirectories(points []*backups.Point) analyze.Obstacle {

@@ -119,7 +119,7 @@ func (r *namesRound) replayLogOfTarget() {
 	// The log of the target has the whole load, so any other database does as its base.
 	r.writeFiles("again", "base", "bin.000001", "4")
 	r.target.run(r.T, "FLUSH BINARY LOGS")
-	r.mustSh(`cp "$1"/bin.*[0-9] again && rm load.sh && lastwrite restore again -o load.sh`, r.target.path("data"))
+	r.mustSh(`cp "$1"/bin.*[0-9] again && rm load.sh && lastwrite restore again --choose dump -o load.sh`, r.target.path("data"))
 	r.runLoad()
 	r.target.run(r.T, "DROP DATABASE base")
 	assert.Equal(r, r.final, contentsOf(r.T, r.target.db))
