@@ -301,7 +301,8 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 		a.Now = append(a.Now, analyze.Command{Run: r.line("analyze") + recovery.Line(" --plan %s", p.ID), Why: "to see the steps " + choiceLabel(&p, ways) + ", run"})
 		a.Choices = append(a.Choices, analyze.Choice{Plan: p.ID, Loses: LossesOf(c, &p), Run: a.Now[len(a.Now)-1].Run})
 	}
-	a.Never = append(a.Never, analyze.Command{Why: prose.Either(c.IsSingleServer(), "start the server", "start or bootstrap any node") + " before you have decided"})
+	start := prose.Either(c.IsSingleServer(), "start the server", "start or bootstrap any node")
+	a.Never = append(a.Never, analyze.Command{Why: start + " before you have decided"})
 }
 
 // follow answers with the steps of a plan.

@@ -27,7 +27,8 @@ import (
 func draftFromDatabase(g *state.Group, id string, w *state.Member, f *analyze.DatabaseFile) (plan.Draft, error) {
 	names := w.DatabaseNames()
 	if len(names) == 0 || len(names) > 1 && f.Files == nil {
-		return plan.Draft{}, fmt.Errorf("%s has %s; pass a directory with a file for each, as lastwrite extract writes it", w.Name(), prose.Count(len(names), "database"))
+		return plan.Draft{}, fmt.Errorf("%s has %s; pass a directory with a file for each, as lastwrite extract writes it",
+			w.Name(), prose.Count(len(names), "database"))
 	}
 
 	var databases []state.Database

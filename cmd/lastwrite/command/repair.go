@@ -310,7 +310,7 @@ func keepsPromise(ctx context.Context, env invocation.Env, dir string, f *repair
 		return nil, nil
 	}
 	options := invocation.InputOptions{System: f.System, Server: cmp.Or(o.Server, f.Plan.Server), Quiet: o.Quiet, LiveOK: true}
-	if f.System == "cowsql" { // its databases are checked whatever their size, and nobody sees a list of their objects
+	if f.System == "cowsql" { // its databases are checked whatever their size, and the self-check prints no list of their objects
 		options.Deep, options.RowUse = true, invocation.MemberRows
 	}
 	options.Pages = o.Pages

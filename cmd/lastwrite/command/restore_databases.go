@@ -24,7 +24,8 @@ import (
 
 // restoreDatabases answers for a job that dumps single databases. isDone is false for any other backups.
 // Such dumps have no accounts, so they are loaded into a running server, and replace none.
-func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, each choice.Databases, wantsScript bool) (isDone bool, err error) {
+func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, each choice.Databases,
+	wantsScript bool) (isDone bool, err error) {
 	a, each, err := chooseDatabases(ctx, env, args, o, each)
 	parts := each.Parts
 	if len(parts) == 0 {
@@ -52,7 +53,8 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 }
 
 // chooseDatabases returns the dump for each database, and the open analysis. It returns nothing for any other backups.
-func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, each choice.Databases) (*invocation.Analysis, choice.Databases, error) {
+func chooseDatabases(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions,
+	each choice.Databases) (*invocation.Analysis, choice.Databases, error) {
 	if slices.Contains(args, "-") {
 		return nil, choice.Databases{}, nil
 	}

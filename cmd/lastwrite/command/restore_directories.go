@@ -66,7 +66,10 @@ func writeLoad(ctx context.Context, env invocation.Env, chosen *choice.Choice, o
 		return err
 	}
 
-	next := analyze.BlockLine{Text: "The script is written, and nothing has changed yet. Run it, with any options for the client:", Run: recovery.Line("sh %s", o.Output)}
+	next := analyze.BlockLine{
+		Text: "The script is written, and nothing has changed yet. Run it, with any options for the client:",
+		Run:  recovery.Line("sh %s", o.Output),
+	}
 	return printDirectories(ctx, env, chosen, load, next)
 }
 

@@ -133,7 +133,8 @@ func rehearsalOf(ctx context.Context, env invocation.Env, a *invocation.Analysis
 	case err != nil:
 		return restore.Rehearsal{}, err
 	case p.Restore == nil:
-		return restore.Rehearsal{}, noScript(invocation.ExitIncomplete, "only the restore of a backup of MariaDB or MySQL can be rehearsed\nfor this input, see: "+a.AnalyzeLine())
+		return restore.Rehearsal{}, noScript(invocation.ExitIncomplete,
+			"only the restore of a backup of MariaDB or MySQL can be rehearsed\nfor this input, see: "+a.AnalyzeLine())
 	case invocation.ShortfallOf(c, p) != "":
 		return restore.Rehearsal{}, noScript(invocation.ExitFindings, invocation.ShortfallOf(c, p))
 	}

@@ -129,7 +129,7 @@ func describeRestore(err error) string {
 // or with archived logs that of the last night.
 func TestPromiseOfSites(t *testing.T) {
 	if *siteCount == 0 {
-		t.Skip("set -sites and -loads mariadbd")
+		t.Skip("this trial ages sites on real servers; it needs -sites and -loads mariadbd")
 	}
 	t.Logf("seed %d", *seed)
 	p := newPromiseTrial(t, zoneOfSites)
