@@ -138,6 +138,16 @@ func (f *Folder) furthestFrom(ctx context.Context, b *Backup) *Point {
 	return cmp.Or(f.findPoint(ctx, []*Backup{b}, s.logs), &Point{Backup: b})
 }
 
+// GapAfter returns the gap that ends the newest point of a series, nil if none does or its databases need no later point from it.
+// The logs after the last backup of such a series expire like all others. findGapsIn names any that is missing among the rest.
+func (f *Folder) GapAfter(s *Series) *logs.Gap {
+	isCovered := (s.IsExtra() || s.Successor != nil) && s.Point != f.Point
+	if s.Point == nil || isCovered || f.IsRetired(s) {
+		return nil
+	}
+	return s.Point.Gap
+}
+
 func (f *Folder) findGapsIn(ctx context.Context, r logs.Run) {
 	for _, fault := range r.Faults(ctx, !f.Latest) {
 		isRetention := fault.Later != nil && f.isRetention(fault.Gap, fault.Earlier, fault.Later)
@@ -155,7 +165,8 @@ func (f *Folder) isRetention(g *logs.Gap, before, after *logs.Log) bool {
 
 func (f *Folder) addGap(r logs.Run, g *logs.Gap, isFault bool) {
 	endsPoint := func(s *Series) bool {
-		return s.Point != nil && s.Point.Gap != nil && s.Point.Gap.Log == g.Log && !s.Point.Gap.IsOmission
+		end := f.GapAfter(s)
+		return end != nil && end.Log == g.Log && !end.IsOmission
 	}
 	if len(f.Series) == 0 || slices.ContainsFunc(f.Series, endsPoint) { // that is an error already
 		return

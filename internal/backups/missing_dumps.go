@@ -48,7 +48,10 @@ func (f *Folder) hasMissedARunOf(s *Series, runs []*Backup) bool {
 		offset := last.since(b)
 		return offset > -interval/2 && offset < min(minInterval, interval/2)
 	})
-	if len(s.Backups) == 1 && (missed > 1 || last.head.Database == "") { // it may have been made by hand
+
+	// A single dump may have been made by hand. One that was written with a run is the last that the retention has left.
+	isOutsideRuns := missed > 1 && !areConcurrent(last.Time, runs[missed].Time)
+	if len(s.Backups) == 1 && (isOutsideRuns || last.head.Database == "") {
 		return false
 	}
 	return missed > 1 || missed == 1 && len(f.Running) == 0 // a job that is running may still write it

@@ -223,7 +223,10 @@ func TestMissingDumpOfTheNewestRun(t *testing.T) {
 	for name, tt := range map[string]struct {
 		days   []int
 		losses int
-	}{"current": {[]int{13, 14, 15}, 0}, "missing": {[]int{13, 14}, 1}, "missing since an earlier run": {[]int{12, 13}, 1}, "weekly": {[]int{7, 14}, 0}} {
+	}{
+		"current": {[]int{13, 14, 15}, 0}, "missing": {[]int{13, 14}, 1}, "missing since an earlier run": {[]int{12, 13}, 1}, "weekly": {[]int{7, 14}, 0},
+		"the retention has left one": {[]int{13}, 1},
+	} {
 		f := walkDumps(t, slices.Concat(nightly("2026-03-DAY/shop.sql", "db", "shop", 0, 13, 14, 15), nightly("2026-03-DAY/crm.sql", "db", "crm", 5, tt.days...)))
 		require.Equal(t, []string{"crm.sql", "shop.sql"}, lists.Map(f.Series, func(s *Series) string { return s.Name }))
 		assert.Len(t, f.Series[0].Changes.Alarms, tt.losses, name)

@@ -53,6 +53,23 @@ func TestAJobThatLosesItsPositionFails(t *testing.T) {
 	assert.Zero(t, status, "a position is of no use without logs\n%s", output)
 }
 
+func TestTheLogsOfARetiredJobMayExpire(t *testing.T) {
+	f := dumpsBesideLogs(t, positionOfInc2, "pages")
+	f.remove("wiki_2026-12-27.sql")
+	dump := strings.ReplaceAll(string(f.read("wiki_2026-12-28.sql")), "binlog.000002", "binlog.000009")
+	f.write("wiki_2026-12-28.sql", []byte(dump))
+	old := strings.NewReplacer("wiki", "forum", "binlog.000009", "binlog.000000", "2026-12-28", "2026-12-18")
+	f.write("forum_2026-12-18.sql", []byte(old.Replace(dump)))
+
+	status, output := f.nightlyCheck()
+	assert.Equal(t, 1, status, output)
+	assert.Contains(t, output, "gap in the binary logs")
+
+	f.write("lastwrite-accepted.txt", []byte("retired forum.sql 2026-12-18T04:51\n"))
+	status, output = f.nightlyCheck()
+	assert.Zero(t, status, output)
+}
+
 func TestRestoreTakesTheLogsForATableThatNoDumpHas(t *testing.T) {
 	f := unpackFolder(t)
 	f.remove("full", "inc1", "inc2")

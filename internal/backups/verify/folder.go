@@ -88,12 +88,13 @@ func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Resul
 // uncheckedLogs returns the logs at which a limit of this program ends a replay.
 func uncheckedLogs(f *backups.Folder) (nodes []Node) {
 	for _, s := range f.Series {
-		if s.Point == nil || s.Point.Gap == nil || !s.Point.Gap.IsLimit {
+		g := f.GapAfter(s)
+		if g == nil || !g.IsLimit {
 			continue
 		}
 
-		a := assessment{node: Node{Name: s.Point.Gap.Log, Path: s.Point.Gap.Log, System: "galera", Position: "-"}}
-		a.leaveOpen(fileIsReadable, s.Point.Gap.Text)
+		a := assessment{node: Node{Name: g.Log, Path: g.Log, System: "galera", Position: "-"}}
+		a.leaveOpen(fileIsReadable, g.Text)
 		if !slices.ContainsFunc(nodes, func(n Node) bool { return n.Name == a.node.Name }) {
 			nodes = append(nodes, a.conclude(fileIsReadable))
 		}
@@ -171,8 +172,7 @@ func describeFolder(ctx context.Context, f *backups.Folder) *report.Backups {
 
 	d.Newest = describePoint(f.Point)
 	for _, s := range f.Series {
-		if p := s.Point; p != nil && p.Gap != nil {
-			g := p.Gap
+		if p, g := s.Point, f.GapAfter(s); g != nil {
 			text := g.Text + prose.If(p != f.Point, ", after %s", p.Backup.Name)
 			d.Gaps = append(d.Gaps, report.LogGap{Log: g.Log, Text: text, From: p.Time().Estimate(), To: g.Resumes, EndsReplay: p == f.Point, IsFault: g.IsFault()})
 		}

@@ -40,9 +40,9 @@ func describeSeries(f *backups.Folder, s *backups.Series) report.Series {
 		if summary := p.Backup.Summary; summary != nil && len(summary.DatabaseNames) == 1 {
 			d.Database = summary.DatabaseNames[0]
 		}
-		if p.Gap != nil && p.Gap.IsFault() {
+		if g := f.GapAfter(s); g != nil && g.IsFault() {
 			d.Verdict = report.BackupBad
-			d.Reason = cmp.Or(d.Reason, p.Gap.Text)
+			d.Reason = cmp.Or(d.Reason, g.Text)
 		}
 	}
 	if b := s.Sealed(); b != nil {
