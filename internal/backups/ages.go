@@ -31,6 +31,7 @@ func (f *Folder) FindLateJobs(ctx context.Context) {
 	}
 
 	for _, s := range f.Series {
+		s.limitLastRun()
 		s.Deadline = f.deadlineOf(s)
 	}
 	for _, running := range f.running {
@@ -44,6 +45,22 @@ func (f *Folder) FindLateJobs(ctx context.Context) {
 	f.FindStandstills(ctx)
 	f.findDiedRuns()
 	f.findLogDeadlines(ctx)
+}
+
+// limitLastRun keeps a copy or touch from making the last run younger. If its file no longer shows its zone, the other runs limit that:
+// they are of the same clock. The allowed age has room for the hour of summer time.
+func (s *Series) limitLastRun() {
+	last := s.LastRun()
+	if last == nil || !last.HasTime {
+		return
+	}
+
+	for _, b := range s.Backups {
+		limit := last.Time.Reading.Add(b.Time.Latest().Sub(b.Time.Reading))
+		if b.HasTime && b.Kind == last.Kind && limit.Before(last.Time.Latest()) {
+			last.Time = last.Time.NotAfter(limit)
+		}
+	}
 }
 
 func (f *Folder) deadlineOf(s *Series) (d Deadline) {

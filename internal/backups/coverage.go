@@ -34,10 +34,10 @@ func (s *Series) mayBeExtraOf(other *Backup) bool {
 	own := s.Backups[0]
 
 	// A job that overwrites its file, or that ran only once, has no rhythm either. It is named and timed like the job of the next server.
-	if areNamedApart(own, other) && shareHours(own, other) && !own.isWithoutRows() {
+	if areNamedApart(own, other) && shareHours(own, other) && !own.isPartial() {
 		return false
 	}
-	if other.Series.isJob() || own.isWithoutRows() {
+	if other.Series.isJob() || own.isPartial() {
 		return true
 	}
 
@@ -120,7 +120,7 @@ type coverIndex map[string][]*Backup
 func (f *Folder) indexCovers() coverIndex {
 	index := coverIndex{}
 	for _, s := range f.Series {
-		if b := lists.First(s.Backups, func(b *Backup) bool { return b.IsGood() && b.catalog != nil && !b.isWithoutRows() }); b != nil {
+		if b := lists.First(s.Backups, func(b *Backup) bool { return b.IsGood() && b.catalog != nil && !b.isPartial() }); b != nil {
 			for _, database := range append(b.databases(), "") {
 				index[database] = append(index[database], b)
 			}

@@ -31,6 +31,17 @@ func (b *Backup) IsSchemaOnly() bool {
 	return b.lacksRows() && b.Summary.Application.Tables > 0 && b.Summary.Application.Dumped == 0
 }
 
+// IsRowsOnly reports whether the backup is a dump that creates none of its tables, as with --no-create-info.
+func (b *Backup) IsRowsOnly() bool {
+	return b.Summary != nil && !b.IsDir && b.Summary.UndefinedLine > 0 && b.Summary.Application.Tables == 0
+}
+
+// IsHalf reports whether the backup is a dump of only definitions or only rows. It loads, but is no restorable point.
+func (b *Backup) IsHalf() bool { return b.IsSchemaOnly() || b.IsRowsOnly() }
+
+// hasWholeTables is false for a dump without rows of the application, with only some, or without definitions.
+func (b *Backup) hasWholeTables() bool { return !b.lacksRows() && !b.isPartial() }
+
 // IsFiltered reports whether the backup is a dump that --where has limited in every table.
 func (b *Backup) IsFiltered() bool {
 	n := b.FilteredTables()
@@ -48,16 +59,16 @@ func (b *Backup) FilteredTables() (n int) {
 	return n
 }
 
-// findHollowDumps finds the dumps without rows, or with only some, that stand in the place of a backup. They load, so they keep their verdict.
+// findHollowDumps finds the dumps without whole tables that stand in the place of a backup. They load, so they keep their verdict.
 // Only the other backups show whether one is a failure of its job, a deliberate dump of the schema, or the dump of an empty database.
 func (f *Folder) findHollowDumps() {
-	withData := lists.Where(f.Backups, func(b *Backup) bool { return b.IsGood() && !b.lacksRows() && !b.IsFiltered() })
+	withData := lists.Where(f.Backups, func(b *Backup) bool { return b.IsGood() && b.hasWholeTables() })
 	for _, s := range f.Series {
 		var withRows *Backup
 		for _, b := range slices.Backward(s.Backups) {
 			switch {
 			case !b.IsGood(), b.IsFiltered() && f.IsNamed(b), b.isListOfGrants():
-			case !b.lacksRows() && !b.IsFiltered():
+			case b.hasWholeTables():
 				withRows = b
 			case s.IsExtra(): // it is no run of a job
 			default:
@@ -99,12 +110,15 @@ func (b *Backup) sharesDatabaseWith(other *Backup) bool {
 func (b *Backup) whyHollow(earlier *Backup, withData []*Backup) (predicate, advice string) {
 	s := b.Summary
 	hasItsRows := func(other *Backup) bool { return other.IsPhysical() || other.sharesDatabaseWith(b) }
+	isNeeded := earlier != nil || !slices.ContainsFunc(withData, hasItsRows)
 	switch {
-	case b.IsFiltered() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
+	case b.IsRowsOnly():
+		return prose.If(isNeeded, "has the rows of the tables but no definitions"), "let the job write both into one file, without --no-create-info"
+	case b.IsFiltered() && isNeeded:
 		return "has only some rows of its tables", "make a backup without --where"
 	case s.Application.Tables == 0 && s.System.Tables > 0 && b.head.Database == "" && len(withData) == 0:
 		return "has no tables besides those of a new server", "check which server the job connects to"
-	case b.IsSchemaOnly() && (earlier != nil || !slices.ContainsFunc(withData, hasItsRows)):
+	case b.IsSchemaOnly() && isNeeded:
 		return "has the definitions of the tables but no rows", "make a backup without --no-data"
 	case b.isBlank() && (earlier != nil || len(withData) == 0):
 		return "has no table", "check the privileges of the account that makes it"

@@ -53,7 +53,7 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 
 	var reached *Point // the end of the last period
 	for _, b := range slices.Backward(s.Backups) {
-		if !b.IsGood() || b.IsSchemaOnly() || f.Latest && b != s.Point.Backup {
+		if !b.IsGood() || b.IsHalf() || f.Latest && b != s.Point.Backup {
 			continue
 		}
 		if reached != nil && reached.passes(b) {

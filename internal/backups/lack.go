@@ -192,7 +192,7 @@ func (f *Folder) runsToCompare(ctx context.Context, s *Series) (runs []*Backup) 
 	for _, b := range all {
 		at := slices.Index(listed, b)
 		if at < 0 {
-			if b.IsGood() && b.catalog != nil && !b.IsSchemaOnly() {
+			if b.IsGood() && b.catalog != nil && !b.IsHalf() {
 				runs = append(runs, b)
 			}
 			continue

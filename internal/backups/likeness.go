@@ -43,7 +43,7 @@ func (b *Backup) contradicts(other *Backup) bool {
 
 // areTwins reports whether two backups look like those of the jobs of two servers.
 func areTwins(a, b *Backup) bool {
-	if a.isWithoutRows() || b.isWithoutRows() {
+	if a.isPartial() || b.isPartial() {
 		return false
 	}
 
@@ -88,8 +88,8 @@ func haveSameForm(a, b *Backup) bool {
 	return a.IsOfWholeServer() || 2*shared > max(len(a.tables()), len(b.tables()))
 }
 
-// isWithoutRows reports whether a dump was made with --no-data or --where.
-func (b *Backup) isWithoutRows() bool { return b.IsSchemaOnly() || b.IsFiltered() }
+// isPartial reports whether a dump was made with --no-data, --no-create-info or --where.
+func (b *Backup) isPartial() bool { return b.IsHalf() || b.IsFiltered() }
 
 // shareHours reports whether two backups were made at about the same time of day, as the nightly jobs of one site are.
 func shareHours(a, b *Backup) bool {

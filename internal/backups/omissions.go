@@ -129,7 +129,7 @@ func (f *Folder) currentBackups() backupsByDatabase {
 		if s.Point != nil {
 			b = s.Point.Backup
 		}
-		if s.IsExtra() && !b.HasDataFiles() || b.IsSchemaOnly() {
+		if s.IsExtra() && !b.HasDataFiles() || b.IsHalf() {
 			continue
 		}
 

@@ -291,6 +291,8 @@ func (b *Backup) whyUnusable() string {
 		return b.hollow.Text
 	case !b.IsGood():
 		return b.Verdict.Reason
+	case b.IsRowsOnly():
+		return "it has no definitions of its tables"
 	case b.Kind == Dump && b.IsDir:
 		return "it has its own files for each table; " + LoadOfDirectory
 	case !b.IsOfWholeServer():

@@ -75,7 +75,7 @@ func (r *resolver) kinshipOf(a, b *candidate) kinship {
 		return differentServers
 	case a.Backup.isOfOtherServer(b.Backup):
 		return differentServers
-	case a.isOutdatedBeside(b.Point), b.isOutdatedBeside(a.Point), a.Backup.isWithoutRows(), b.Backup.isWithoutRows():
+	case a.isOutdatedBeside(b.Point), b.isOutdatedBeside(a.Point), a.Backup.isPartial(), b.Backup.isPartial():
 		return sameServer // that one is not chosen, so it needs no proof
 	case a.Backup.contradicts(b.Backup), b.Backup.contradicts(a.Backup), areTwins(a.Backup, b.Backup):
 		return differentServers
@@ -104,7 +104,7 @@ func (p *Point) isOutdatedBeside(other *Point) bool {
 // warnOfAssumedServer says if a backup in a folder of its own has won against one that nothing connects with it.
 func (r *resolver) warnOfAssumedServer(chosen *candidate, ofServer []*candidate) {
 	for _, other := range ofServer {
-		isRival := !other.Backup.Series.IsExtra() && !other.Backup.isWithoutRows() && chosen.Backup.hasOwnFolder(other.Backup)
+		isRival := !other.Backup.Series.IsExtra() && !other.Backup.isPartial() && chosen.Backup.hasOwnFolder(other.Backup)
 		if isRival && r.provenKinship(chosen, other) == unknownServers {
 			text := chosen.Backup.Name + " is taken for a backup of the same server as " + other.Backup.Name + ", but no position proves that"
 			r.result.Warnings = append(r.result.Warnings, text)

@@ -166,7 +166,7 @@ func (r *resolver) firstComplete(ctx context.Context, furthestFirst []*candidate
 		}
 
 		// If a job has left the table out, or it was dropped, the earlier backup would set all other tables back.
-		isExtra := skipped.Backup.isPartOf(chosen.Backup) || skipped.Backup.isWithoutRows()
+		isExtra := skipped.Backup.isPartOf(chosen.Backup) || skipped.Backup.isPartial()
 		if !chosen.isAsFarAs(skipped) && !isExtra {
 			r.result.HasCompletePoint = true
 			return chosen, refuse([]*candidate{skipped, chosen}, "the newer backup %s", l.Text)

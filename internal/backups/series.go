@@ -331,7 +331,7 @@ func (f *Folder) FindPoints(ctx context.Context, isCandidate func(*Backup) bool)
 	f.withdrawContestedLogs(binlogs)
 	for _, s := range f.Series {
 		s.logs = binlogs[s]
-		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsSchemaOnly() })
+		candidates := lists.Where(s.Backups, func(b *Backup) bool { return isCandidate(b) && !b.IsHalf() })
 		s.Point = f.findPoint(ctx, candidates, binlogs[s])
 	}
 	dropForeignGaps(binlogs)
@@ -357,7 +357,7 @@ func (f *Folder) newestOfAnyServer() (best *Point) {
 // coverage ranks a backup: without rows of the application, of some databases, or of a whole server.
 func (b *Backup) coverage() int {
 	switch {
-	case b.lacksRows(), b.IsFiltered():
+	case !b.hasWholeTables():
 		return 0
 	case !b.IsOfWholeServer():
 		return 1
@@ -372,7 +372,7 @@ func (b *Backup) IsOfWholeServer() bool {
 
 // IsUsable reports whether a backup is good, has rows, and is not after the target.
 func (f *Folder) IsUsable(b *Backup) bool {
-	if !b.IsGood() || b.lacksRows() {
+	if !b.IsGood() || b.lacksRows() || b.IsRowsOnly() {
 		return false
 	}
 	order, ok := b.compareWith(&f.Target)

@@ -120,6 +120,46 @@ func TestTheBackupHasAnAgeOfItsOwn(t *testing.T) {
 	assert.Contains(t, string(f.read("metrics")), fmt.Sprintf("lastwrite_backup_run_timestamp_seconds{series=\"shop.sql\"} %d\n", made))
 }
 
+func TestTouchDoesNotMoveADeadline(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	touch := func(name string, day, hour, minute int) {
+		modified := time.Date(2026, 12, day, hour, minute, 0, 0, time.UTC)
+		require.NoError(t, os.Chtimes(f.path(name), modified, modified))
+	}
+	for _, day := range []int{22, 23, 24} {
+		touch(f.writeDump("backup", "shop", day, 5), day, 1, 0)
+	}
+
+	for range 2 {
+		status, output := f.run(nil, "verify", "--as-of", "2026-12-25T04:00Z", f.dir)
+		assert.Equal(t, 1, status, output)
+		assert.Contains(t, output, "next due by 2026-12-25 03:00")
+		touch("backup/shop_2026-12-24.sql", 25, 3, 50)
+	}
+}
+
+func TestADumpOfOnlyRowsIsGoodButNoPoint(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	name := f.writeDump("rows", "shop", 28, 7)
+	f.write(name, []byte(strings.Replace(string(f.read(name)), "CREATE TABLE `t` (a int);\n", "", 1)))
+
+	status, output := f.nightlyCheck()
+	assert.Equal(t, 1, status, output)
+	assert.Regexp(t, ` good .* GAP .*no definitions`, output)
+	status, output = f.run(nil, "restore", f.dir)
+	assert.NotZero(t, status, output)
+	assert.NotContains(t, output, "| mysql")
+
+	f.writeDump("daily", "shop", 26, 5)
+	f.writeDump("daily", "shop", 27, 5)
+	status, output = f.run(nil, "verify", "--as-of", "end", f.dir)
+	assert.Zero(t, status, output)
+	for _, command := range []string{"restore", "dump"} {
+		_, output = f.run(nil, command, f.dir)
+		assert.Contains(t, output, "shop_2026-12-27", command)
+	}
+}
+
 func TestVerifyForMonitors(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	size := len(f.read(f.writeDump("backup", "shop", 28, 5)))

@@ -102,7 +102,7 @@ func (t *Tables) checkNeededPages(c *chooser) {
 func (t *Tables) acceptDamageAsLastResort(ctx context.Context, c *chooser) {
 	isDamaged := func(b *backups.Backup) bool { return b.Damage() != "" }
 	isAlternative := func(b *backups.Backup) bool {
-		hasRows := b.IsGood() && !b.IsSchemaOnly() && b.HasTable(t.Matches)
+		hasRows := b.IsGood() && !b.IsHalf() && b.HasTable(t.Matches)
 		return hasRows && c.isUsable(ctx, b) && c.isReadable(ctx, b)
 	}
 	if !slices.ContainsFunc(c.folder.Backups, isDamaged) || slices.ContainsFunc(c.folder.Backups, isAlternative) {

@@ -47,7 +47,7 @@ func (d *Databases) Choose(ctx context.Context, list *pathlist.List, r Request) 
 		return &c.Choice, context.Cause(ctx)
 	}
 
-	isSource := func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() && c.isReadable(ctx, b) }
+	isSource := func(b *backups.Backup) bool { return b.IsGood() && !b.IsHalf() && c.isReadable(ctx, b) }
 	followsLogs := c.Target.IsSet() || d.IsForRestore && len(f.Logs) > 0 && slices.ContainsFunc(f.Backups, (*backups.Backup).StatesPosition)
 	if followsLogs {
 		f.FindPoints(ctx, func(b *backups.Backup) bool { return isSource(b) && c.isUsable(ctx, b) })

@@ -66,7 +66,7 @@ func isLoadable(b *backups.Backup) bool {
 	if b.Kind != backups.Dump || !b.IsGood() {
 		return false
 	}
-	isPartial := b.IsSchemaOnly() || b.IsFiltered()
+	isPartial := b.IsHalf() || b.IsFiltered()
 	isForClient := !b.IsOfIncus && !b.IsDir
 	return !isPartial && isForClient && !b.IsSplitInArchive() && !b.IsOfWholeServer()
 }
@@ -93,6 +93,8 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		return b.Lack().Text, ""
 	case b.IsSchemaOnly():
 		return "this SQL dump has no rows, only the definitions of its tables", ""
+	case b.IsRowsOnly():
+		return "this SQL dump has only rows, without the definitions of its tables", "To use it, give it to the client of a server that has these tables, empty"
 	case b.IsFiltered():
 		return "this SQL dump was made with --where, so it has only some rows", ""
 	case b.IsSplitInArchive():

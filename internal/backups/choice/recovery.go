@@ -60,7 +60,7 @@ func ForBundle(ctx context.Context, list *pathlist.List, r Request) (*Choice, er
 // resolveRestore chooses the backup of a whole server, and completes the verification with it.
 func (c *chooser) resolveRestore(ctx context.Context) {
 	f := c.folder
-	hasRows := func(b *backups.Backup) bool { return b.IsGood() && !b.IsSchemaOnly() }
+	hasRows := func(b *backups.Backup) bool { return b.IsGood() && !b.IsHalf() }
 	c.restore = f.Resolve(ctx, backups.Need{Accepts: func(b *backups.Backup) bool { return hasRows(b) && c.isSource(b) }})
 
 	// If only databases were dumped, verify names the source that dump would take for all their tables.

@@ -131,7 +131,7 @@ func (t *Tables) resolveWithoutLogs(ctx context.Context, c *chooser, ends []*bac
 	if having := lists.Where(readable, func(b *backups.Backup) bool { return b.HasTable(t.Matches) || c.isChosen(b) }); len(having) > 0 {
 		readable = having
 	}
-	if good := lists.Where(readable, func(b *backups.Backup) bool { return b.IsGood() || c.isChosen(b) }); len(good) > 0 {
+	if good := lists.Where(readable, func(b *backups.Backup) bool { return b.IsGood() && !b.IsRowsOnly() || c.isChosen(b) }); len(good) > 0 {
 		readable = good
 	}
 	return f.Resolve(ctx, backups.Need{Tables: t.Matches, IgnoresLogs: true, Accepts: func(b *backups.Backup) bool { return slices.Contains(readable, b) }})
@@ -206,7 +206,7 @@ func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error)
 	})
 	accepts := func(b *backups.Backup) bool {
 		isWantedKind := !t.NeedsWhole || b.IsOfWholeServer()
-		return isWantedKind && b.IsGood() && !b.IsSchemaOnly() && isReadable(b)
+		return isWantedKind && b.IsGood() && !b.IsHalf() && isReadable(b)
 	}
 	resolved := f.Resolve(ctx, backups.Need{Tables: t.Matches, Accepts: accepts})
 	switch {
@@ -265,7 +265,7 @@ func (c *chooser) whyNoPoint() string {
 	for _, b := range c.folder.NewestFirst() {
 		switch {
 		case len(lines) > shown || b.Verdict == nil:
-		case !b.IsGood(), b.IsSchemaOnly():
+		case !b.IsGood(), b.IsHalf():
 			lines = append(lines, b.Path+": "+describeOmission(b))
 		case b.Kind == backups.Dump && b.IsDir:
 			lines = append(lines, whyNoDirectory(b))

@@ -140,6 +140,7 @@ func TestVerdictOnADump(t *testing.T) {
 		"no closing line":     {func(b *backups.Backup) { b.Summary.IsComplete = false }, bad},
 		"altered values":      {func(b *backups.Backup) { b.Summary.Alteration.Kind = sqldump.LongValues }, bad},
 		"undefined table":     {func(b *backups.Backup) { b.Summary.UndefinedLine = 1 }, bad},
+		"only rows":           {func(b *backups.Backup) { b.Summary.UndefinedLine, b.Summary.Application.Tables = 1, 0 }, good},
 		"unknown program":     {func(b *backups.Backup) { b.Summary.Program = ""; b.Summary.IsComplete = false }, unchecked},
 		"another dialect":     {func(b *backups.Backup) { b.Summary.Program = ""; b.Summary.Flaw.Kind = sqldump.StrayText }, unchecked},
 		"compact and empty":   {compact, bad},

@@ -45,6 +45,8 @@ func (e *examination) examineDump() {
 	}
 	if skipped := s.Application.Tables - s.Application.Dumped; e.IsSchemaOnly() {
 		e.addCaveat("the dump has only definitions, so it is no restorable point")
+	} else if e.IsRowsOnly() {
+		e.addCaveat("the dump has only rows, so it loads only into existing tables, and is no restorable point")
 	} else if skipped > 0 && !e.IsDir {
 		e.addCaveat("the dump has only the definition of " + prose.Count(skipped, "table") + e.nameOmitted())
 	}
@@ -213,9 +215,8 @@ func (e *examination) examineStatements() {
 	if s.IsComplete && s.Flaw.Kind == "" && s.UndefinedLine == 0 && e.HoldsNothing() {
 		e.contradict(analyze.DataPresent, "the SQL dump has no database and no table; check the privileges of the account that makes it", file)
 	}
-	if s.UndefinedLine > 0 && s.UnreadCharset == "" {
-		text := fmt.Sprintf("line %d of the SQL dump has rows of a table that it does not create, as with --no-create-info; "+
-			"let the job write both into one file", s.UndefinedLine)
+	if s.UndefinedLine > 0 && s.UnreadCharset == "" && !e.IsRowsOnly() {
+		text := fmt.Sprintf("line %d of the SQL dump has rows of a table that it does not create, although it creates others", s.UndefinedLine)
 		e.contradict(analyze.DataPresent, text, file)
 	}
 }
