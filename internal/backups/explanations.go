@@ -194,12 +194,23 @@ func sharedRows(a *Backup, ofA sqldump.TableName, b *Backup, ofB sqldump.TableNa
 
 // wasRenamed reports whether the later backup has a new table with the columns and the rows of one that it lacks.
 func (d *difference) wasRenamed(table sqldump.TableName) bool {
+	// It may have been altered before or after that. The two runs around its end are the closest to the rename.
+	runs := slices.Concat([]*Backup{d.later}, d.between, []*Backup{d.earlier})
+	last := slices.IndexFunc(runs, func(b *Backup) bool {
+		_, has := b.catalog.rows[table]
+		return has
+	})
+	return d.later.hasTwinOf(d.earlier, table) || last > 0 && runs[last].Summary != nil && runs[last-1].hasTwinOf(runs[last], table)
+}
+
+// hasTwinOf reports whether a dump has a new table with the columns and rows of one in an earlier dump.
+func (b *Backup) hasTwinOf(earlier *Backup, table sqldump.TableName) bool {
 	const minSharedRows = 0.25 // the application goes on to change the rows
 
-	rows := d.earlier.catalog.rows[table]
-	return slices.ContainsFunc(d.later.tablesOfShape(d.earlier.Summary.Shapes[table]), func(twin sqldump.TableName) bool {
-		_, wasThere := d.earlier.catalog.rows[twin]
-		return !wasThere && 2*d.later.catalog.rows[twin] >= rows && sharedRows(d.earlier, table, d.later, twin) >= minSharedRows
+	rows := earlier.catalog.rows[table]
+	return slices.ContainsFunc(b.tablesOfShape(earlier.Summary.Shapes[table]), func(twin sqldump.TableName) bool {
+		_, wasThere := earlier.catalog.rows[twin]
+		return !wasThere && 2*b.catalog.rows[twin] >= rows && sharedRows(earlier, table, b, twin) >= minSharedRows
 	})
 }
 

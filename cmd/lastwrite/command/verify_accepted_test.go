@@ -115,6 +115,28 @@ func TestALossOnTheNightOfTheWeeklyRunFails(t *testing.T) {
 	assert.Contains(t, output, "(10 instead of 900)")
 }
 
+func TestARenameHoldsAgainstTheMonthlyRun(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	write := func(dir string, day int, table, column string) {
+		name := f.writeDump(dir, "shop", day, 50)
+		extra := "CREATE TABLE `" + table + "` (\n  `" + column + "` int\n);\nINSERT INTO `" + table + "` VALUES (7),(8),(9);\n-- Dump completed"
+		f.write(name, []byte(strings.Replace(string(f.read(name)), "-- Dump completed", extra, 1)))
+	}
+	write("monthly", 1, "badges", "a")
+	write("daily", 24, "badges", "b")
+	write("daily", 25, "medals", "b")
+	write("daily", 26, "medals", "c")
+	write("monthly", 27, "medals", "c")
+
+	status, output := f.run(nil, "verify", "--as-of", "end", f.dir)
+	assert.Zero(t, status, output)
+
+	f.writeDump("daily", "shop", 28, 50)
+	status, output = f.run(nil, "verify", "--as-of", "end", f.dir)
+	assert.Equal(t, 1, status, output)
+	assert.Contains(t, output, "lacks the table shop.medals")
+}
+
 func TestAnOlderDumpIsNeverTakenInSilence(t *testing.T) {
 	f := folder{t, t.TempDir()}
 	for day := 26; day <= 27; day++ {
