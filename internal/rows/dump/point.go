@@ -203,6 +203,8 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	add(j.PutBack == pointintime.CountOnly, "The load changes no live row. It counts the rows that the live tables lack, and those that differ.")
 	add(j.PutBack == pointintime.MissingRows,
 		"The load inserts the rows that the live tables lack, also those that were deleted on purpose. It lists those that differ.")
+	add(j.PutBack == pointintime.LinkedRows, "The load inserts the rows that the live tables lack, also those that were deleted on purpose, "+
+		"and restores the references to them that are NULL now. It lists the rows that differ, and changes nothing else in them.")
 	add(j.PutBack == pointintime.AllRows,
 		"The load inserts the rows that the live tables lack, and discards all later updates of the others. It saves their live values.")
 	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.IsLive() || j.Plan.IsUndo()) {

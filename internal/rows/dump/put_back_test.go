@@ -80,15 +80,38 @@ func TestRowsComeBackFromADumpAloneByTheScreens(t *testing.T) {
 	sql, _ = run(t, 0, printedDump(t, screen)...)
 	output := s.sql(sql)
 	assert.Equal(t, want, s.sql(rowsOfLibrary))
-	assert.Equal(t, "1\t1\n2\tNULL\n", s.sql("SELECT * FROM shop.comments ORDER BY 1"))
+	assert.Equal(t, "1\t1\n2\t4\n", s.sql("SELECT * FROM shop.comments ORDER BY 1"))
 	differing := regexp.MustCompile(`shop.loans\t4\t1\t(\S+)`).FindStringSubmatch(output)
 	require.NotNil(t, differing, output)
 	assert.Equal(t, "backup\t7\nlive\t14\n", s.sql("SELECT lastwrite_action, days FROM "+differing[1]))
 
+	s.sql("UPDATE shop.comments SET reader = NULL WHERE id = 2")
 	_, err := s.putBack("--choose", "shop-1", "--table", "shop.comments,shop.loans", "--put-back", "all", "--where", "reader = 4")
 	require.NoError(t, err)
 	assert.Equal(t, "1\t1\n2\t4\n", s.sql("SELECT * FROM shop.comments ORDER BY 1"))
 	assert.Equal(t, want, s.sql(rowsOfLibrary))
+}
+
+func TestLinkedRowsGetOnlyTheirClearedReferences(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	s.sql(`CREATE DATABASE shop; USE shop;
+		CREATE TABLE staff (id INT PRIMARY KEY, site CHAR(3), boss INT, UNIQUE (site, id), FOREIGN KEY (boss) REFERENCES staff (id) ON DELETE SET NULL);
+		CREATE TABLE jobs (id INT PRIMARY KEY, site CHAR(3), owner INT, helper INT, note TEXT, changed TIMESTAMP(6) NULL ON UPDATE NOW(6),
+			FOREIGN KEY (site, owner) REFERENCES staff (site, id) ON DELETE SET NULL, FOREIGN KEY (helper) REFERENCES staff (id) ON DELETE SET NULL);
+		INSERT INTO staff VALUES (3, 'Ulm', NULL), (2, 'Hof', 3), (1, 'Hof', 2);
+		INSERT INTO jobs (id, site, owner, helper) VALUES (1, 'Hof', 2, 3), (2, 'Hof', 2, 1), (3, 'Hof', 1, 3), (4, 'Hof', 1, 1)`)
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop.sql")
+	const rows = "SELECT * FROM shop.staff ORDER BY id; SELECT id, site, owner, helper, note FROM shop.jobs ORDER BY id"
+	const later = "USE shop; UPDATE jobs SET note = 'new' WHERE id = 1; UPDATE jobs SET helper = NULL WHERE id IN (2, 4); UPDATE jobs SET helper = 1 WHERE id = 3;"
+	want := s.sql("BEGIN; " + later + rows + "; ROLLBACK")
+	s.sql("DELETE FROM shop.staff WHERE id > 1; " + later)
+	times := s.sql("SELECT changed FROM shop.jobs ORDER BY id")
+
+	_, err := s.putBack("--table", "shop.*", "--put-back", "linked")
+	require.NoError(t, err)
+	assert.Equal(t, want, s.sql(rows))
+	assert.Equal(t, times, s.sql("SELECT changed FROM shop.jobs ORDER BY id"))
 }
 
 func TestPutBackFollowsItsCondition(t *testing.T) {
@@ -161,7 +184,7 @@ func TestPutBackRefusesOtherFlags(t *testing.T) {
 	for flags, refusal := range map[string]string{
 		"--where id=1":                                 "needs --put-back",
 		"--put-back missing":                           "needs --table",
-		"--put-back some --table shop.orders":          "must be count, missing or all",
+		"--put-back some --table shop.orders":          "must be count, missing, linked or all",
 		"--put-back all --table shop.orders --replace": "cannot be combined",
 	} {
 		_, message := run(t, 3, append([]string{"dump", shop}, strings.Fields(flags)...)...)

@@ -1,5 +1,14 @@
 package pointintime
 
+import (
+	"slices"
+	"strings"
+
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
+	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
+)
+
 // A PutBack says which rows of a backup the live tables get. It removes none of theirs.
 type PutBack string
 
@@ -7,6 +16,7 @@ type PutBack string
 const (
 	CountOnly   PutBack = "count"   // no live row changes
 	MissingRows PutBack = "missing" // those whose key the live table lacks
+	LinkedRows  PutBack = "linked"  // also the references to those that ON DELETE SET NULL has cleared
 	AllRows     PutBack = "all"     // also those that differ
 )
 
@@ -27,7 +37,33 @@ func (s *stage) compareWithLive() {
 		}
 		s.executeIf(isGoingOn, "CALL %s.narrow(%d, %t)", s.work(), s.numberOf(t), s.PutBack == AllRows)
 	}
+	if s.PutBack == LinkedRows {
+		s.relink()
+	}
 	s.executeIf(isGoingOn, "CALL %s.print_differences(%t)", s.work(), s.PutBack != CountOnly)
+}
+
+// relink has to share the load with the missing rows. Once those are back, a cleared reference looks like a later write.
+func (s *stage) relink() {
+	for _, parent := range s.built {
+		for _, k := range s.clearingKeys(parent) {
+			columns, parentColumns := lists.Map(k.Columns, tabledef.QuoteName), lists.Map(k.ParentColumns, tabledef.QuoteName)
+			s.executeIf(isGoingOn, "CALL %s.relink(%d, %s, %d, %s, %s)", s.work(), s.numberOf(k.child), literal(strings.Join(columns, ", ")),
+				s.numberOf(parent), literal(strings.Join(parentColumns, ", ")), literal(strings.Join(columns, " = NULL, ")+" = NULL"))
+		}
+	}
+}
+
+// clearingKeys returns the foreign keys with ON DELETE SET NULL that lead from one of the tables to a parent.
+func (p *Plan) clearingKeys(parent *table) []*foreignKey {
+	return lists.Where(p.schema.children[parent.name().folded()], func(k *foreignKey) bool {
+		return k.OnDelete == ddl.SetNull && len(k.Columns) > 0 && len(k.ParentColumns) > 0 && slices.Contains(p.tables, k.child)
+	})
+}
+
+// ClearsReferences reports whether a DELETE in one of the tables can set columns of one of them to NULL.
+func (p *Plan) ClearsReferences() bool {
+	return slices.ContainsFunc(p.tables, func(t *table) bool { return len(p.clearingKeys(t)) > 0 })
 }
 
 // noteWhetherResultsStay sets @found. A load that has nothing to show keeps nothing: a second one would only find no missing rows.

@@ -89,7 +89,7 @@ and the SQL ends with an error. mysql and sys are dumped only with --table.`,
 	cmd.Flags().BoolVar(&o.OrEarlier, "or-earlier", false, "stop each dumped database where its replay has to end")
 	cmd.Flags().StringVar(&o.Into, "into", "", "put the tables into this `DATABASE`, without triggers, beside the live ones")
 	cmd.Flags().BoolVar(&o.Replace, "replace", false, "give the live tables these rows, and save theirs beside them")
-	cmd.Flags().StringVar(&o.PutBack, "put-back", "", "`ROWS` for the live tables: count (none), missing, or all")
+	cmd.Flags().StringVar(&o.PutBack, "put-back", "", "`ROWS` for the live tables: count, missing, linked or all")
 	cmd.Flags().StringVar(&o.Where, "where", "", "put back only the rows that meet this SQL `CONDITION`")
 	cmd.Flags().StringVar(&o.Format, "format", string(dump.SQL), "write the rows as `KIND`: sql or jsonl")
 	cmd.Flags().StringVar(&o.Out, "out", "", "write one file for each table into this new `DIR` (default: standard output)")

@@ -64,8 +64,12 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 	}
 	if o.destination().PutBack == pointintime.CountOnly && o.Out == "" && !o.Quiet {
 		p := invocation.Printer{Writer: in.env.Stderr}
-		p.Line("To insert the missing rows, or only those that meet --where CONDITION:")
-		p.Line("%s | %s", in.env.LineWith("--put-back", string(pointintime.MissingRows)), prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"))
+		next, also := pointintime.MissingRows, ""
+		if plan.ClearsReferences() {
+			next, also = pointintime.LinkedRows, ", and restore the references to them that ON DELETE SET NULL has cleared"
+		}
+		p.Line("To insert the missing rows, or only those that meet --where CONDITION%s:", also)
+		p.Line("%s | %s", in.env.LineWith("--put-back", string(next)), prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"))
 	}
 	return summary.IsComplete(), summary.InputError
 }

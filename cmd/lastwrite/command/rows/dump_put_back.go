@@ -24,7 +24,7 @@ import (
 )
 
 func (o *dumpOptions) checkPutBack() error {
-	kinds := []pointintime.PutBack{pointintime.CountOnly, pointintime.MissingRows, pointintime.AllRows}
+	kinds := []pointintime.PutBack{pointintime.CountOnly, pointintime.MissingRows, pointintime.LinkedRows, pointintime.AllRows}
 	isOtherOutput := o.Into != "" || o.Replace || o.List || o.Format != string(dump.SQL)
 	switch {
 	case o.PutBack == "" && o.Where != "":
@@ -32,7 +32,7 @@ func (o *dumpOptions) checkPutBack() error {
 	case o.PutBack == "":
 		return nil
 	case !slices.Contains(kinds, o.destination().PutBack):
-		return invocation.Usage("--put-back %s: must be count, missing or all", o.PutBack)
+		return invocation.Usage("--put-back %s: must be count, missing, linked or all", o.PutBack)
 	case len(o.Tables) == 0:
 		return invocation.Usage("--put-back needs --table; a database is 'NAME.*'")
 	case isOtherOutput || o.Accounts || o.Unrecovered:

@@ -74,6 +74,30 @@ BEGIN
     ' WHERE lastwrite_action = ''delete'' GROUP BY lastwrite_action'));
 END;;
 
+-- Follows narrow. It adds an update for each row whose reference is NULL now, and leads to a missing row in the backup.
+-- Its old and its new row differ only in the reference, so later writes of the other columns stay.
+CREATE PROCEDURE relink(target INT, child_columns TEXT, parent INT, parent_columns TEXT, clearing TEXT)
+BEGIN
+  DECLARE differing TEXT DEFAULT CONCAT('results.differing_', target);
+  DECLARE all_names, key_list, fill LONGTEXT;
+  SELECT column_names, key_names INTO all_names, key_list FROM targets WHERE number = target;
+
+  IF (SELECT differing_rows FROM differences WHERE number = target) > 0 THEN
+    DROP TEMPORARY TABLE IF EXISTS cleared;
+    CALL run(CONCAT('CREATE TEMPORARY TABLE cleared LIKE ', differing));
+    CALL run(CONCAT('INSERT INTO cleared SELECT * FROM ', differing, ' WHERE lastwrite_run = 1',
+      ' AND (', child_columns, ') IN (SELECT ', parent_columns, ' FROM old_', parent, ' WHERE lastwrite_run = 1 AND lastwrite_action = ''insert'')',
+      ' AND (', key_list, ') IN (SELECT ', key_list, ' FROM ', differing, ' WHERE lastwrite_run = 2 AND COALESCE(', child_columns, ') IS NULL)'));
+
+    -- Another foreign key may have added the row already.
+    SET fill = CONCAT(target, ' (lastwrite_run, lastwrite_action, ', all_names, ') SELECT 1, ''update'', ', all_names, ' FROM cleared');
+    CALL run(CONCAT('INSERT IGNORE INTO old_', fill));
+    CALL run(CONCAT('INSERT IGNORE INTO new_', fill));
+    CALL run(CONCAT('UPDATE new_', target, ' SET ', clearing, ' WHERE (', key_list, ') IN (SELECT ', key_list, ' FROM cleared)'));
+    CALL run(CONCAT('REPLACE INTO tasks SELECT 1, ', target, ', ''update'', COUNT(*) FROM new_', target, ' HAVING COUNT(*) > 0'));
+  END IF;
+END;;
+
 -- Prints the counts, and the keys of the first rows that differ.
 CREATE PROCEDURE print_differences(are_kept BOOL)
 BEGIN
