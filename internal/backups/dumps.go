@@ -26,6 +26,11 @@ func (b *Backup) HoldsNothing() bool {
 	return b.isBlank() && len(b.Summary.DatabaseNames) == 0 && !b.isListOfGrants()
 }
 
+// IsOfAccounts reports whether the backup is a dump of the database mysql alone.
+func (b *Backup) IsOfAccounts() bool {
+	return b.Summary != nil && b.Summary.System.Rows > 0 && slices.Equal(b.Summary.DatabaseNames, []string{"mysql"})
+}
+
 // IsSchemaOnly reports whether the backup is a dump that was made without rows, as by --no-data.
 func (b *Backup) IsSchemaOnly() bool {
 	return b.lacksRows() && b.Summary.Application.Tables > 0 && b.Summary.Application.Dumped == 0

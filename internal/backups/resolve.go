@@ -112,7 +112,20 @@ func (r *resolver) choose(ctx context.Context, furthestFirst []*candidate) (*can
 		r.warnOfUnsearchedLogs(chosen.Backup)
 		refusal = cmp.Or(r.refuseDoubtedLogs(chosen), r.refuseUnusableRival(chosen), r.refuseUnknownOrder(chosen, ofServer))
 	}
-	return chosen, cmp.Or(refusal, r.refuseBranches(chosen), r.refuseRecurringGTID(ctx, chosen), r.refusePastEnd(ctx, chosen))
+	return chosen, cmp.Or(refusal, r.refuseAmbiguousEnd(ctx, chosen))
+}
+
+// RefuseLogs has the questions of Resolve about the logs, for a point that needs no choice among backups. It is nil if there are none.
+func (f *Folder) RefuseLogs(ctx context.Context, p *Point) (doubt *Refusal) {
+	r, c := &resolver{Folder: f}, &candidate{Point: p}
+	if !f.isChosen(p.Backup) {
+		doubt = r.refuseDoubtedLogs(c)
+	}
+	return cmp.Or(doubt, r.refuseAmbiguousEnd(ctx, c))
+}
+
+func (r *resolver) refuseAmbiguousEnd(ctx context.Context, c *candidate) *Refusal {
+	return cmp.Or(r.refuseBranches(c), r.refuseRecurringGTID(ctx, c), r.refusePastEnd(ctx, c))
 }
 
 // candidates returns the newest point of each job, and the earlier runs that may be better.

@@ -156,6 +156,11 @@ func hasEvents(dump *backups.Backup) bool {
 	return dump.Summary != nil && slices.ContainsFunc(dump.Summary.Objects, func(o sqldump.Object) bool { return o.Kind == sqldump.Event })
 }
 
+// lacksCharacterSet reports whether the dump of a database was made without --databases, and so without its CREATE DATABASE.
+func lacksCharacterSet(p choice.Database) bool {
+	return p.Dump.Summary.Databases == 0 && slices.Contains(p.Dump.Summary.DatabaseNames, p.Name)
+}
+
 func (l databaseLoad) page(unread string) loadPage {
 	all, missed, loaded := l.present(), l.missed(), l.loaded()
 	if len(all) == 0 {
@@ -182,6 +187,10 @@ func (l databaseLoad) page(unread string) loadPage {
 	}
 	if slices.ContainsFunc(loaded, func(p choice.Database) bool { return hasEvents(p.Dump) }) || l.hasReplay(func(r rows.Replay) bool { return r.HasEvents }) {
 		page.do = append(page.do, keepEventsOff)
+	}
+	if bare := lists.Where(loaded, lacksCharacterSet); len(bare) > 0 {
+		names := prose.JoinFirst(lists.Map(bare, func(p choice.Database) string { return p.Name }), prose.MostNamed)
+		page.do = append(page.do, "No dump states the default character set of "+names+". A database that you do not keep or create first gets the server's.")
 	}
 	if l.usesSystemZone() {
 		page.do = append(page.do, "On another server than the source, give the client the source's system time zone, such as +02:00: "+replay.TimeZoneOption)

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/fixtures"
 	"github.com/lastwrite/lastwrite/internal/testrig/cli"
 )
 
@@ -48,4 +50,20 @@ func TestNoDirectoryIsLeftOutInSilence(t *testing.T) {
 		assert.Contains(t, messages, "forum cannot be restored")
 		assert.NoFileExists(t, script)
 	}
+}
+
+func TestADirectoryWithDoubtedLogsNeedsItsName(t *testing.T) {
+	f := folder{t, filepath.Join(fixtures.Open(t, "backups", "position-of-mydumper-is-denied").Dir, "backup")}
+	f.write("nightly/metadata", regexp.MustCompile(`at: \d{4}`).ReplaceAll(f.read("nightly/metadata"), []byte("at: 2020")))
+
+	for _, flags := range [][]string{nil, {"-o", f.path("../load.sh")}, {"--rehearse", "-o", f.path("../load.sh")}} {
+		status, output := f.run(nil, append([]string{"restore", f.dir}, flags...)...)
+		assert.Equal(t, 4, status, output)
+		assert.Regexp(t, `(?s)may be another server's.*--choose nightly`, output)
+		assert.NoFileExists(t, f.path("../load.sh"))
+	}
+
+	status, output := f.run(nil, "restore", f.dir, "--choose", "nightly")
+	assert.Zero(t, status, output)
+	assert.Contains(t, output, "5 transactions")
 }

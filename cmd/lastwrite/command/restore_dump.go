@@ -31,7 +31,7 @@ func restoreOmitted(ctx context.Context, env invocation.Env, a *invocation.Analy
 		return false, nil
 	}
 
-	if len(p.Backup.Summary.DatabaseNames) > 0 {
+	if len(p.Backup.Summary.DatabaseNames) > 0 && !p.Backup.IsOfAccounts() {
 		each := choice.Databases{IsForRestore: true, ReadsAny: true}
 		if isDone, err := restoreDatabases(ctx, env, args, o, each, false); isDone || err != nil {
 			return true, err
@@ -66,6 +66,8 @@ func restoreWithoutLogs(env invocation.Env, a *invocation.Analysis, p *backups.P
 	}
 	if len(databases) == 0 {
 		page.next, page.command = "The dump names no database. Create an empty one, and give the client its name:", load+" DATABASE"
+	} else if b.IsOfAccounts() {
+		page = pageOfAccounts(b)
 	}
 
 	isShort := p.Replay.Transactions > 0 || namesPoint(a.Options.Until) && !p.Reached
@@ -79,13 +81,34 @@ func restoreWithoutLogs(env invocation.Env, a *invocation.Analysis, p *backups.P
 	printSection(env, b.Name)
 	printRow(env, "to", own.String())
 	printRow(env, "from", own.Needs())
-	printRow(env, "cannot", prose.If(p.Replay.Transactions > 0, "replay %s. For the other ways, run lastwrite dump with%s",
+	printRow(env, "cannot", prose.If(p.Replay.Transactions > 0 && !b.IsOfAccounts(), "replay %s. For the other ways, run lastwrite dump with%s",
 		prose.Count(p.Replay.Transactions, "later transaction"), choose+recovery.Line(" --until %s", cmp.Or(a.Options.Until, "end"))))
 
 	if hasErrors := printOtherProblems(env, a, b.Path); hasErrors || isShort {
 		return &invocation.Exit{Status: invocation.ExitFindings}
 	}
 	return nil
+}
+
+// pageOfAccounts gives the client the file itself. The output of dump stops at a table that exists, and every server has these.
+func pageOfAccounts(b *backups.Backup) loadPage {
+	page := loadPage{headline: "The accounts can be restored.", loss: unknownLossAfter(false) + " The dump has only the database mysql."}
+	file := (&backups.Point{Backup: b}).BackupSet().Dump.KeptFile
+
+	page.command = "cat " + recovery.Words(file.Paths)
+	for _, packing := range file.Packings {
+		if packing.Format != "" {
+			page.next, page.command = "The dump is inside an archive. Unpack that, and give restore the file.", ""
+			return page
+		}
+		for _, program := range packing.Compressions {
+			page.command += recovery.Line(" | %s -dc", program)
+		}
+	}
+
+	page.next = "Load it into a running standalone server of its own release, " + b.Server + ". That replaces the database mysql, with all accounts and privileges:"
+	page.command += " | " + clientOf(b) + " mysql && " + clientOf(b) + " -e 'FLUSH PRIVILEGES'"
+	return page
 }
 
 // printOtherProblems prints all but the notes that the dumps at some paths replace no server, and reports whether one is an error.

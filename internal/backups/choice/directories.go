@@ -39,6 +39,10 @@ func (c *chooser) chooseDirectories(ctx context.Context) error {
 
 	c.findUnapplied(ctx, points)
 	for _, p := range slices.SortedFunc(slices.Values(points), (*backups.Point).CompareTime) { // a skip has made one the oldest
+		if refusal := c.folder.RefuseLogs(ctx, p); refusal != nil {
+			c.restore = backups.Resolution{Point: p, Refusal: refusal}
+			return nil
+		}
 		if err := c.refuseMistakeAtTarget(ctx, p); err != nil {
 			return err
 		}

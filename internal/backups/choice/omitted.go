@@ -53,7 +53,7 @@ func (c *chooser) restoreLine(b *backups.Backup) string {
 
 // HasLoad reports whether restore prints a command that loads a backup into a running server.
 func HasLoad(b *backups.Backup) bool {
-	return isLoadable(b) && b.Summary.Application.Tables > 0 && b.Lack() == nil
+	return isLoadable(b) && (b.Summary.Application.Tables > 0 || b.IsOfAccounts()) && b.Lack() == nil
 }
 
 func describeOmission(b *backups.Backup) string {
@@ -106,6 +106,9 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		point = pointOf(b)
 		return fmt.Sprintf("this dump reaches %s, but needs a running server", point),
 			"To load it, use the script of lastwrite restore with the same paths, " + recovery.Line("--choose %s", b.Name) + " and -o load.sh"
+	case isLoadable(b) && b.IsOfAccounts():
+		return "this SQL dump has only the database mysql, with the accounts",
+			"For the command that loads it, run lastwrite restore with the same paths and " + recovery.Line("--choose %s", b.Name)
 	case isLoadable(b) && isContinuedByLogs(b):
 		r := b.Series.Point.Replay
 		return fmt.Sprintf("this is a complete SQL dump of %s, without accounts. The binary logs have %s",
