@@ -42,7 +42,7 @@ trial.names = $(rig)/trials/backups -run HostileNames -names 30
 trial.packed = $(rig)/trials/backups -run PackedEvents -names 8
 trial.sites = $(rig)/trials/backups -run TestAgeingSites -sites 8
 trial.promise = $(rig)/trials/backups -run TestPromise -sites 4 -loads mariadbd
-trial.rows-back = $(rig)/trials/backups -run 'RowsBackByTheScreens|DumpOfDefaultServer' -loads mariadbd
+trial.rows-back = $(rig)/trials/backups -run 'RowsBackByTheScreens|DumpOfDefaultServer|DumpOfAccounts' -loads mariadbd
 trial.backups = $(in_root) $(rig)/trials/backups -folders 100 -nights 1 -trials 300 -chains 20 $(if $(ROOT),,-drills 24 -programs)
 
 # differential.md

@@ -34,7 +34,8 @@ const (
 	laterDelete      = "DELETE FROM customers WHERE id = 2"
 	laterWrites      = `INSERT INTO customers VALUES (1000, 'new', NULL); INSERT INTO orders VALUES (1000, 1000, 5), (1001, 7, 6);
 		INSERT INTO items VALUES (1000, 1, '1');
-		UPDATE orders SET total = 0 WHERE id = 1; UPDATE customers SET name = 'renamed' WHERE id = 3; UPDATE tickets SET note = 'closed' WHERE id = 10`
+		UPDATE orders SET total = 0 WHERE id = 1; UPDATE customers SET name = 'renamed' WHERE id = 3; UPDATE tickets SET note = 'closed' WHERE id IN (10, 200);
+		UPDATE tickets SET customer = NULL WHERE id = 20`
 )
 
 var (
@@ -78,9 +79,6 @@ func TestRowsBackByTheScreens(t *testing.T) {
 			l.run(t, "DO SLEEP(1);"+cascadingMistake+";"+laterWrites+";"+laterDelete)
 
 			l.followScreens(t, dir, "lastwrite undo backup "+l.path("data"))
-			if !l.isMySQL() { // no screen has this command of the manual, for the references that SET NULL has cleared
-				l.followScreens(t, dir, "lastwrite dump backup --table shop.tickets --put-back all --where 'customer > 100' | mariadb")
-			}
 
 			results, err := column(l.db, `SHOW DATABASES LIKE 'lastwrite%results'`)
 			require.NoError(t, err)
@@ -105,6 +103,20 @@ func (l *loadTrial) followScreens(t *testing.T, dir, line string) {
 		line = next[1]
 	}
 	t.Fatal("the screens do not end")
+}
+
+// TestDumpOfAccounts follows the printed restore of a dump of the database mysql.
+func TestDumpOfAccounts(t *testing.T) {
+	l := newDefaultServer(t)
+	l.run(t, "CREATE USER clerk@localhost; GRANT SELECT ON shop.* TO clerk@localhost")
+	dir := l.dumpTonight(t, "mysql"+prose.If(l.isMySQL(), " --set-gtid-purged=OFF"))
+	l.run(t, "DROP USER clerk@localhost")
+
+	page, isOK := l.typed(t, "UTC", "lastwrite restore "+dir+"/backup")
+	require.True(t, isOK, page)
+	output, isOK := l.typed(t, "UTC", regexp.MustCompile(`(?m)^cat .*`).FindString(page))
+	require.True(t, isOK, output)
+	assert.Contains(t, l.must(t, "$client -e 'SHOW GRANTS FOR clerk@localhost'"), "GRANT SELECT ON `shop`")
 }
 
 // TestDumpOfDefaultServer follows the printed restore of each kind of dump. One of a single database goes onto its own server, with MySQL's GTIDs.

@@ -31,7 +31,10 @@ func (f *siteFolder) harm(root string) error {
 	// The logs promise every point since the oldest run that they reach.
 	logs := f.namesWhere(func(file storedFile) bool { return file.isLog })
 	backups := f.namesWhere(storedFile.isBackup)
-	oldest := slices.IndexFunc(backups, func(name string) bool { return f.files[name].night >= f.files[logs[0]].night-1 })
+	oldest := slices.IndexFunc(backups, func(name string) bool {
+		file := f.files[name]
+		return file.night >= f.files[logs[0]].night-1 && !strings.HasPrefix(file.database, "survey") // the dumps of a dropped database outlast their runs
+	})
 	from := f.files[backups[oldest]].night
 	logs = lists.Where(logs, func(name string) bool { return f.files[name].night > from })
 	return f.restoreOnce(root, append(f.dumpsUpTo(from), logs...), f.last)
