@@ -19,6 +19,7 @@ type DumpDirectory struct {
 	analyze.KeptFile
 	IsOfMydumper bool
 	Databases    []string // of the application
+	PrintedFiles []string // the saved output of the job, which can set up replication and is not loaded
 }
 
 // IsAlias reports whether mydumper has put a name of its own in the place of one that suits no file.
@@ -76,7 +77,11 @@ func (r *restoreRun) appendDirectories() shell.Code {
 			database, _ := sqltext.Identifier(d.Databases[0]) // the caller refuses other names
 			convert = recovery.Line("sql_of_tab %s %s", copied, database)
 		}
-		code = append(code, recovery.Commandf("mv -T %s %s", r.stagedDirectories[i], copied), shell.Cmd(convert, ">> "+recovery.DecodedSQL))
+		code = append(code, recovery.Commandf("mv -T %s %s", r.stagedDirectories[i], copied))
+		for _, name := range d.PrintedFiles {
+			code = append(code, recovery.Commandf("rm %s", copied+"/"+name))
+		}
+		code = append(code, shell.Cmd(convert, ">> "+recovery.DecodedSQL))
 	}
 	return shell.And(append(code, shell.Cmd("sql_of_views >> "+recovery.DecodedSQL))...)
 }

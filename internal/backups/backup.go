@@ -63,7 +63,8 @@ type Backup struct {
 	Series  *Series
 	Layout  Layout // of a dump that was read
 
-	EmptyFiles []string // of a directory of mydumper: the files for rows that have no bytes
+	EmptyFiles   []string // of a directory of mydumper: the files for rows that have no bytes
+	PrintedFiles []string // of --tab: the saved standard output of its job, which is not loaded
 
 	origin     origin
 	placement  placement

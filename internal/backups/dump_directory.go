@@ -55,9 +55,9 @@ func (b *Backup) readFile(ctx context.Context, name string, use func(io.Reader) 
 
 func (b *Backup) addFault(text string) { b.Fault = cmp.Or(b.Fault, &pathlist.Defect{Text: text}) }
 
-// AddQuotedNames adds the databases and tables that the fault and the empty files of a directory name, so that they can be redacted.
+// AddQuotedNames adds the databases and tables that the fault and the listed files of a directory name, so that they can be redacted.
 func (b *Backup) AddQuotedNames(names *analyze.Names) {
-	quoted := strings.Join(b.EmptyFiles, " ")
+	quoted := strings.Join(slices.Concat(b.EmptyFiles, b.PrintedFiles), " ")
 	if b.Fault != nil {
 		quoted += " " + b.Fault.Text
 	}
@@ -104,15 +104,21 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 	for _, file := range listing {
 		names[file.Name()] = true
 	}
+
+	var reader sqldump.TabReader
 	for _, file := range listing {
 		table, suffix, isDefinition := strings.Cut(file.Name(), ".sql")
 		if !isDefinition {
 			continue
 		}
 		b.filed = append(b.filed, sqldump.TableName{Table: table})
+		rowFile := table + ".txt" + suffix
 		var definition *sqldump.Summary
+		var isPrinted bool
 		err := b.readFile(ctx, file.Name(), func(content io.Reader) (err error) {
-			if definition, err = sqldump.Read(content); err == nil && (definition.Flaw.Kind != "" || !definition.IsComplete) {
+			definition, isPrinted, err = reader.ReadDefinition(content)
+			isPrinted = isPrinted && !names[rowFile] // it has then overwritten the definition of a table
+			if err == nil && (definition.Flaw.Kind != "" || !definition.IsComplete && !isPrinted) {
 				return errors.New("it does not consist of whole statements up to its closing line")
 			}
 			return err
@@ -120,6 +126,11 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		if err != nil {
 			return err
 		}
+		if isPrinted {
+			b.PrintedFiles = append(b.PrintedFiles, file.Name())
+			continue
+		}
+
 		if definition.Completed.Reading.After(s.Completed.Reading) {
 			s.Completed = definition.Completed
 		}
@@ -132,7 +143,6 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		s.Include(definition.Catalog, name)
 		contents := b.contentsOf(name.Database)
 		contents.Tables += definition.Application.Tables + definition.System.Tables
-		rowFile := table + ".txt" + suffix
 		if !names[rowFile] {
 			if definition.Application.Tables > 0 { // a view has none
 				b.addFault("the dump lacks " + rowFile + ", with the rows of that table")
@@ -141,7 +151,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		}
 		contents.Dumped++
 		err = b.readFile(ctx, rowFile, func(content io.Reader) error {
-			rows, isComplete, err := sqldump.CountTextRows(content)
+			rows, isComplete, err := reader.ReadRows(name, content)
 			b.addRows(name, rows)
 			if err == nil && !isComplete {
 				return errors.New("it ends inside a row")
@@ -152,6 +162,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 			return err
 		}
 	}
+	reader.Summarize(s)
 	return nil
 }
 

@@ -134,6 +134,7 @@ func sourceOfDirectories(chosen *choice.Directories) (analyze.RestoreSource, []r
 	for _, p := range chosen.Points {
 		b := p.Backup
 		d := restore.DumpDirectory{KeptFile: b.In.Locate(b.Member), IsOfMydumper: b.IsOfMydumper(), Databases: choice.ApplicationDatabases(b)}
+		d.PrintedFiles = b.PrintedFiles
 		if _, isValid := sqltext.Identifier(d.Databases[0]); !isValid {
 			return analyze.RestoreSource{}, nil, noScript(invocation.ExitIncomplete, "the database of "+b.Name+" has a backslash or a control character in its name")
 		}

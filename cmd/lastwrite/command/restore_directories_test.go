@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -50,6 +51,31 @@ func TestNoDirectoryIsLeftOutInSilence(t *testing.T) {
 		assert.Contains(t, messages, "forum cannot be restored")
 		assert.NoFileExists(t, script)
 	}
+}
+
+func TestATabDirectoryWithTheOutputOfItsJobAndWithMaskedBytes(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	require.NoError(t, os.Mkdir(f.path("shop"), 0o700))
+	f.write("shop/t.sql", []byte(strings.Replace(fmt.Sprintf(definitionOfTab, "shop"), "int(11)", "varbinary(8)", 1)))
+	f.write("shop/t.txt", []byte("\\0\xff'\n"))
+	f.write("shop/routines.sql", []byte("\n--\n-- Dumping routines for database 'shop'\n--\n"))
+
+	status, output := f.nightlyCheck()
+	assert.Zero(t, status, output)
+	assert.Contains(t, output, "does not load routines.sql")
+
+	script := filepath.Join(t.TempDir(), "load.sh")
+	status, output = f.run(nil, "restore", f.dir, "-o", script)
+	require.Zero(t, status, output)
+	assert.Contains(t, output, "does not load shop/routines.sql")
+	text, err := os.ReadFile(script)
+	require.NoError(t, err)
+	assert.Contains(t, string(text), "rm dump/1/routines.sql")
+
+	f.write("shop/t.txt", []byte("\\0?'\n"))
+	status, output = f.nightlyCheck()
+	assert.Equal(t, 4, status, output)
+	assert.Contains(t, output, "--default-character-set=binary")
 }
 
 func TestADirectoryWithDoubtedLogsNeedsItsName(t *testing.T) {

@@ -2,6 +2,7 @@ package choice
 
 import (
 	"context"
+	"path"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -70,6 +71,10 @@ func (c *chooser) warningsOfDirectories(points []*backups.Point) []string {
 		if !slices.Contains(points, s.Point) && !isOfSystem {
 			others = append(others, b.Name)
 		}
+	}
+
+	for _, p := range points {
+		others = append(others, lists.Map(p.Backup.PrintedFiles, func(name string) string { return path.Join(p.Backup.Name, name) })...)
 	}
 
 	omission := prose.If(len(others) > 0, "the script does not load %s", prose.JoinFirst(others, prose.MostNamed))

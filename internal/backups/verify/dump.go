@@ -31,6 +31,10 @@ func (e *examination) examineDump() {
 	case e.Layout == backups.TabFiles:
 		e.show(fileIsReadable, "each table has its definition, and a file that ends with a whole row", path.Base(e.Path))
 		e.assumeSuccess("--tab marks the end of neither the rows nor the run")
+		e.node.isOfTab = true
+		if len(e.PrintedFiles) > 0 {
+			e.addCaveat("a restore does not load " + shortList(e.PrintedFiles) + ", the output of the job with its routines and events")
+		}
 	case s.IsComplete:
 		e.show(fileIsReadable, "each file of the dump ends with a whole statement", path.Base(e.Path))
 		e.assumeSuccess("mydumper writes its end time after an error too")
@@ -109,19 +113,28 @@ func (e *examination) examineRefusal() {
 	e.contradict(statementsLoad, text, path.Base(e.Path))
 }
 
-// valuesAreIntact is a premise only where values are proven to be altered.
+// valuesAreIntact is a premise only where values show signs of an alteration.
 const valuesAreIntact analyze.PremiseID = "backup-values-intact"
 
 func (e *examination) examineValues() {
-	a := e.Summary.Alteration
-	if a.Kind == "" {
-		return
-	}
+	const keepBytes = "add --default-character-set=binary to the job, and dump again"
 
+	switch s := e.Summary; {
+	case s.Alteration.Kind != "":
+		remedy := prose.Either(e.IsDir, keepBytes, "let no program treat the dump as text, or add --hex-blob to the job")
+		e.contradict(valuesAreIntact, "the SQL dump has destroyed binary values: "+e.describeAlteration(s.Alteration)+"; "+remedy, path.Base(e.Path))
+	case s.PossibleAlteration.Kind != "":
+		e.leaveOpen(valuesAreIntact, "the SQL dump may have altered values: if its job or an option file sets default-character-set, then "+
+			e.describeAlteration(s.PossibleAlteration)+"; "+keepBytes)
+	case s.MayBeConverted:
+		e.addCaveat("if the job or an option file sets default-character-set, question marks in the rows may stand for lost bytes; " +
+			"--default-character-set=binary rules that out")
+	}
+}
+
+func (e *examination) describeAlteration(a sqldump.Alteration) string {
 	e.names.Add(analyze.ColumnName, a.Column)
-	text := fmt.Sprintf("the SQL dump has destroyed binary values: from line %d on, those of %s.%s %s; "+
-		"let no program treat the dump as text, or add --hex-blob to the job", a.Line, e.quoteTable(a.Table), a.Column, a.Kind)
-	e.contradict(valuesAreIntact, text, path.Base(e.Path))
+	return fmt.Sprintf("from line %d on, those of %s.%s %s", a.Line, e.quoteTable(a.Table), a.Column, a.Kind)
 }
 
 func (e *examination) examineIncusDump() {

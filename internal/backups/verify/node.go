@@ -37,6 +37,7 @@ type Node struct {
 	RollForward *RollForward `json:"roll_forward,omitempty"`
 
 	isBackup bool // it was analyzed beside other nodes
+	isOfTab  bool // it is a directory of --tab or --dir
 }
 
 // A Problem is a finding that prevents a complete restore.

@@ -98,6 +98,9 @@ func (r *Result) positionNote() string {
 
 	text := p.Backup + " records no position in the binary log, so no log can be applied to it"
 	b := lists.First(r.Backups.Entries, func(b report.Backup) bool { return b.Name == p.Backup })
+	if slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Name == b.Name && n.isOfTab }) {
+		return text + "; with --tab, the position is only in the output of the job, which lastwrite does not use."
+	}
 	isOfIncus := slices.ContainsFunc(r.Nodes, func(n Node) bool { return n.Name == b.Name && n.System == "cowsql" })
 	if b.Kind == string(backups.Dump) && !isOfIncus { // its logs may still be on the server, and are needed only after an accident
 		return text + "; mariadb-dump and mysqldump need --master-data=2 for that" + logs.PositionCaveat(b.Server) + "."

@@ -27,6 +27,9 @@ const (
 	ShortValues   AlterationKind = "are shorter than that column, which the server always fills"
 	ReplacedBytes AlterationKind = "have the replacement character U+FFFD instead of each byte that is not UTF-8"
 	MaskedBytes   AlterationKind = "have a question mark instead of each byte that is not ASCII"
+
+	MaskedByServer AlterationKind = "have a question mark instead of each byte that the job's character set lacks"
+	ConvertedText  AlterationKind = "are in the job's character set instead of their own"
 )
 
 // A binaryColumn sums up the values of a column whose bytes no server converts.
@@ -148,10 +151,12 @@ func (c *binaryColumn) noteContent(in *scanner, characters, replacements, questi
 	case controls == 0: // a text may have any number of either
 	case replacements*8 >= characters:
 		c.replaced.add(in.line(), replacements, controls)
-	case questionMarks*4 >= characters:
+	case isMasked(characters, questionMarks):
 		c.masked.add(in.line(), questionMarks, controls)
 	}
 }
+
+func isMasked(characters, questionMarks int) bool { return questionMarks*4 >= characters }
 
 // alteration returns what the values prove. isText says that the whole dump is valid UTF-8.
 func (c *binaryColumn) alteration(isText bool) (AlterationKind, sign) {

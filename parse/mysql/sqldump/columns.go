@@ -108,10 +108,14 @@ func (c column) reservedBytes(charset string) int {
 
 // endDefinition takes the last line of a definition. Only the columns of a table whose values are checked are needed afterwards.
 func (p *parser) endDefinition(t *table, line []byte) {
-	if p.WideTable.Table == "" && t.isTooWide(submatch(columnCharset, withoutQuoted(line))) {
+	t.defaultCharset = submatch(columnCharset, withoutQuoted(line))
+	if p.WideTable.Table == "" && t.isTooWide(t.defaultCharset) {
 		p.WideTable = t.name
 	}
 
+	if len(p.tables) == 1 { // it may be that of a TabReader
+		return
+	}
 	for _, c := range t.columns {
 		if c.isGenerated || c.isJSON || c.isBinary() {
 			return

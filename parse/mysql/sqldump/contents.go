@@ -37,6 +37,8 @@ type table struct {
 	firstRowLine int64
 	samples      []uint32
 
+	defaultCharset string
+
 	triggers         []string // that exist at this point of a load
 	hasInsertTrigger bool
 

@@ -50,7 +50,8 @@ func nameAt(p ddl.Place) TableName { return TableName{p.Database, p.Object} }
 // ReadIndex reads a dump to its end. With an error, the index is of the part before it.
 func ReadIndex(r io.Reader) (_ *Index, err error) {
 	x := &Index{Collations: map[string]string{}, tables: map[TableName]*Table{}, objects: map[objectName]*Definition{}}
-	x.Summary, err = readWith(r, newSplitter(x.add))
+	p, err := readWith(r, newSplitter(x.add))
+	x.Summary = p.Summary
 	x.Tables = slices.DeleteFunc(x.Tables, func(t *Table) bool { return x.tables[t.TableName] != t })
 	var views, others []*Definition
 	for _, o := range x.Definitions {

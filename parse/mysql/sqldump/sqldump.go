@@ -67,6 +67,9 @@ type Summary struct {
 	UnreadCharset string
 
 	Alteration Alteration // the first one
+	// PossibleAlteration has values of --tab that look altered, although a server can hold them.
+	PossibleAlteration Alteration
+	MayBeConverted     bool // the rows of --tab have question marks in ordinary text, where a conversion would put them too
 
 	Refusal       Refusal // the first one
 	NeedsComments Object  // the first one that only a client with --comments loads as it is; zero if there is none
@@ -119,9 +122,12 @@ func IsSystemDatabase(name string) bool {
 }
 
 // Read reads a dump to its end. With an error, the summary is of the part before it.
-func Read(r io.Reader) (*Summary, error) { return readWith(r, nil) }
+func Read(r io.Reader) (*Summary, error) {
+	p, err := readWith(r, nil)
+	return p.Summary, err
+}
 
-func readWith(r io.Reader, splitter *splitter) (*Summary, error) {
+func readWith(r io.Reader, splitter *splitter) (*parser, error) {
 	raw := bufio.NewReaderSize(r, HeadSize)
 	head, headErr := raw.Peek(HeadSize)
 	mark := head[:min(len(head), 4)]
@@ -142,7 +148,7 @@ func readWith(r io.Reader, splitter *splitter) (*Summary, error) {
 	s.HasUsers = slices.Contains(s.DatabaseNames, "mysql")
 	if !errors.Is(p.in.err, io.EOF) {
 		s.IsComplete = false
-		return s, p.in.err
+		return p, p.in.err
 	}
-	return s, nil
+	return p, nil
 }
