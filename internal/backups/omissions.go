@@ -75,7 +75,7 @@ func (f *Folder) findOmissions() {
 		for _, n := range slices.Concat(s.Point.Replay.Unmet, analyze.Gather(s.Periods, func(p Period) []logs.Need { return p.unmet })) {
 			// Another job's backup does not help a replay on a whole server.
 			isStopping := b.IsOfWholeServer() && b.holdings().lack(n)
-			if isStopping || current.allLack(n) && !isTransient(n, s.Point) {
+			if isStopping || current.allLack(n) && !current.isOfOtherJob(b, n) && !isTransient(n, s.Point) {
 				written = append(written, n)
 			}
 		}
@@ -147,6 +147,12 @@ func (f *Folder) currentBackups() backupsByDatabase {
 func (index backupsByDatabase) allLack(n logs.Need) bool {
 	meets := func(b *Backup) bool { return !b.holdings().lack(n) }
 	return isApplicationDatabase(n.Database) && len(index[""]) == 0 && !slices.ContainsFunc(index[strings.ToLower(n.Database)], meets)
+}
+
+// isOfOtherJob reports whether the database of a need has its own dumps. Only those show whether a table existed at their time.
+func (index backupsByDatabase) isOfOtherJob(b *Backup, n logs.Need) bool {
+	_, hasDatabase := b.holdings()[ddl.NewName(n.Database, "")]
+	return !hasDatabase && len(index[strings.ToLower(n.Database)]) > 0
 }
 
 // reportOmitted names the needs that no other text has named. sign says what shows that they exist.

@@ -246,3 +246,9 @@ func (p *Point) ContinuedTo(ctx context.Context, end logs.Offset) *Point {
 	continued.restart = p.restart
 	return continued
 }
+
+// LacksLoggedTables reports whether a server with only the backup would stop in the replay. A point for rows has not looked for that.
+func (p *Point) LacksLoggedTables(ctx context.Context) bool {
+	target := logs.TargetAt(p.End())
+	return len(p.Backup.follow(ctx, p.run, &target, &rowlog.DecoderCheck{}).Replay.Unmet) > 0
+}

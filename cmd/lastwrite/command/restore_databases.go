@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/rows"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/logs"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/replay"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
@@ -36,9 +37,10 @@ func restoreDatabases(ctx context.Context, env invocation.Env, args []string, o 
 
 	// The operator drops the live tables before the command runs, so that must not refuse.
 	load := planLoad(ctx, env, parts, args, o)
+	load.findBoundaries(ctx)
 	load.page(describeUnread(each)).print(env)
 	for _, part := range load.parts {
-		if err := printDatabase(ctx, env, part, load.replays[part.Name], cmp.Or(o.Until, "end")); err != nil {
+		if err := printDatabase(ctx, env, part, load.replays[part.Name], load.boundaries[part.Name], cmp.Or(o.Until, "end")); err != nil {
 			return true, err
 		}
 	}
@@ -87,6 +89,9 @@ type databaseLoad struct {
 	replays map[string]rows.Replay
 	paths   []string
 	options invocation.InputOptions
+
+	boundaries map[string]analyze.BackupSet // the transactions on both sides of each point
+	leftOut    uint64                       // after the requested point
 }
 
 func planLoad(ctx context.Context, env invocation.Env, parts []choice.Database, paths []string, o invocation.InputOptions) databaseLoad {
@@ -97,6 +102,24 @@ func planLoad(ctx context.Context, env invocation.Env, parts []choice.Database, 
 		}
 	}
 	return l
+}
+
+// findBoundaries reads the later logs once for each point, which most databases share.
+func (l *databaseLoad) findBoundaries(ctx context.Context) {
+	l.boundaries = map[string]analyze.BackupSet{}
+	known := map[logs.Offset]analyze.BackupSet{}
+	for _, part := range lists.Where(l.parts, func(p choice.Database) bool { return p.Point != nil }) {
+		boundary, isKnown := known[part.Source.End()]
+		if !isKnown {
+			part.Source.DescribeBoundary(ctx, &boundary)
+			known[part.Source.End()] = boundary
+		}
+
+		l.boundaries[part.Name] = boundary
+		if l.replays[part.Name].Earlier == nil {
+			l.leftOut = max(l.leftOut, boundary.LeftOutCount)
+		}
+	}
 }
 
 // present returns the databases that exist at their point.
@@ -176,7 +199,7 @@ func (l databaseLoad) page(unread string) loadPage {
 
 	hasLogs := slices.ContainsFunc(all, func(p choice.Database) bool { return p.Point != nil })
 	lost := prose.If(l.lacking() != "", "The load lacks changes of %s from before the point, as stated below. ", l.lacking())
-	page.loss = lost + unknownLossAfter(hasLogs) + " The dumps have no accounts or privileges."
+	page.loss = lost + lossAfter(hasLogs, l.leftOut) + " The dumps have no accounts or privileges."
 	if len(loaded) == 0 {
 		return page
 	}
@@ -222,7 +245,7 @@ func (l databaseLoad) needsServer() bool {
 }
 
 // printDatabase names the source of a database, and the destructive statements of its replay.
-func printDatabase(ctx context.Context, env invocation.Env, part choice.Database, r rows.Replay, until string) error {
+func printDatabase(ctx context.Context, env invocation.Env, part choice.Database, r rows.Replay, boundary analyze.BackupSet, until string) error {
 	printSection(env, part.Name)
 	if part.Undecided != nil {
 		choices := recovery.Line(". For the choices, run lastwrite dump with --table %s", tables.Pattern(part.Name+".*"))
@@ -231,6 +254,7 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 	}
 	printRow(env, "to", part.Source.String()+prose.If(part.IsDropped, ": it is dropped by then, and is not restored"))
 	printRow(env, "from", part.Source.Needs())
+	printBoundary(env, boundary)
 	printRow(env, "warning", part.Passed)
 	if r.Failure != nil {
 		printRow(env, "cannot", strings.ReplaceAll(r.Failure.Error(), "\n", "; "))

@@ -172,6 +172,9 @@ func TestRestoreAdvisesNoLoadThatDumpRefuses(t *testing.T) {
 	status, output = f.nightlyCheck()
 	assert.Equal(t, 1, status, output)
 	assert.Contains(t, output, "a restore of shop would end at")
+	end := regexp.MustCompile(`would end at (.*?), before its logs do`).FindStringSubmatch(output)
+	require.NotNil(t, end, output)
+	assert.Contains(t, output, "Newest restorable point: "+end[1])
 
 	status, output = f.run(nil, "restore", f.dir, "--rehearse", "-o", filepath.Join(t.TempDir(), "partial.sh"))
 	assert.Equal(t, 1, status, output)
@@ -182,6 +185,44 @@ func TestRestoreAdvisesNoLoadThatDumpRefuses(t *testing.T) {
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
 	assert.Contains(t, string(text), "mariadb-binlog", "the rehearsal that dump advises does not run dump again")
+}
+
+func TestTheLoadNamesTheTransactionsAroundItsPoint(t *testing.T) {
+	f := dumpsBesideLogs(t, positionOfInc2, "pages")
+	_, page := f.run(nil, "restore", f.dir, "--until", "binlog.000002:2100")
+	assert.Regexp(t, `(?s)leaves out \d+ logged transactions.*last in .*left out .*RENAME`, page)
+}
+
+func TestACompactDumpGetsACommand(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	f.write("nightly.sql", []byte("/*M!999999\\- enable the sandbox mode */ \nCREATE TABLE `t` (\n  `a` int\n);\nINSERT INTO `t` VALUES (7);\n"))
+	status, page := f.run(nil, "restore", f.dir)
+	assert.NotZero(t, status, page)
+	assert.Contains(t, runPrintedDump(t, page), "(7)")
+}
+
+func TestADatabaseWithItsOwnDumpsIsNotSaidToHaveNone(t *testing.T) {
+	f := dumpsBesideLogs(t, positionOfInc2, "pages")
+	const note = "the database shop, of which there is no backup here"
+	_, output := f.nightlyCheck()
+	assert.Contains(t, output, note)
+
+	f.write("shop_2026-12-28.sql", fmt.Appendf(nil, dumpOfDatabase, "shop", "-- Dump completed on 2026-12-28  4:51:24\n"))
+	_, output = f.nightlyCheck()
+	assert.NotContains(t, output, note)
+}
+
+func TestDumpAdvisesNoRehearsalThatLacksLoggedTables(t *testing.T) {
+	f := dumpsBesideLogs(t, positionOfFull, "orders")
+	f.remove("wiki_2026-12-27.sql")
+	const name = "wiki_2026-12-28.sql"
+	widened := strings.NewReplacer("Database: wiki", "Database: shop", "`a` int", "`a` int, `b` int, `c` int", "(1),(2),(3)", "(1,2,3)")
+	f.write(name, []byte(widened.Replace(string(f.read(name)))))
+
+	status, _, messages := cli.Run(t, "dump", f.dir, "--table", "shop.orders", "--until", "end")
+	assert.Equal(t, 4, status, messages)
+	assert.Contains(t, messages, "--or-earlier")
+	assert.NotContains(t, messages, "--rehearse")
 }
 
 // runPrintedDump runs the command before the pipe on a page of restore, and returns its SQL.

@@ -88,19 +88,23 @@ func printDirectories(ctx context.Context, env invocation.Env, chosen *choice.Ch
 		return err
 	}
 
+	var boundary analyze.BackupSet
+	points[0].DescribeBoundary(ctx, &boundary)
+
 	databases := analyze.Gather(points, func(p *backups.Point) []string { return choice.ApplicationDatabases(p.Backup) })
 	isOfMydumper, hasLogs := points[0].Backup.IsOfMydumper(), points[0].Replay.Transactions > 0
 	lacks := prose.Either(isOfMydumper, "the accounts, the time zones of events, which get the server's, and any routines, triggers or events that the job did not dump",
 		"the accounts, the default character set of each database, and the routines, events and sequences, which the job printed instead")
 	needs := "Use a running server without " + prose.Either(load.NeedsEmptyServer, "other", "these") + " databases."
 	loadPage{
-		headline: restorable(len(databases)), loss: unknownLossAfter(hasLogs) + " The load lacks " + lacks + ".",
+		headline: restorable(len(databases)), loss: lossAfter(hasLogs, boundary.LeftOutCount) + " The load lacks " + lacks + ".",
 		do: []string{needs, prose.If(isOfMydumper || hasLogs, keepEventsOff)}, next: next.Text, command: next.Run,
 	}.print(env)
 
 	printSection(env, prose.JoinFirst(databases, prose.MostNamed))
 	printRow(env, "to", load.Point)
 	printRow(env, "from", load.From)
+	printBoundary(env, boundary)
 	if chosen.Skipped != nil {
 		printRow(env, "skips", chosen.Skipped.Text)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/kit/escape"
@@ -32,6 +33,19 @@ func restorable(databases int) string {
 // unknownLossAfter is the loss of every load.
 func unknownLossAfter(hasLogs bool) string {
 	return "The files do not show how much was written after " + prose.Either(hasLogs, "the point", "each dump") + "."
+}
+
+// lossAfter counts the transactions that the logs have after the point.
+func lossAfter(hasLogs bool, leftOut uint64) string {
+	if leftOut == 0 {
+		return unknownLossAfter(hasLogs)
+	}
+	return "The load leaves out " + prose.Count(leftOut, "logged transaction") + " after the point, and anything that was written after the logs."
+}
+
+func printBoundary(env invocation.Env, boundary analyze.BackupSet) {
+	printRow(env, "last in", boundary.LastIn)
+	printRow(env, "left out", boundary.LeftOut)
 }
 
 func clientOf(dump *backups.Backup) string {

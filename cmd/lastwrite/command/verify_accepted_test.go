@@ -80,6 +80,8 @@ func TestAFailedRunCanBeAcceptedOnceItsJobHasRecovered(t *testing.T) {
 
 	f.writeDump("daily", "shop", 27, 5)
 	assert.Regexp(t, `^unusable \S+ 2026-12-26T`, f.acceptAlarms("daily"))
+	_, output = f.run(nil, "verify", "--as-of", "end", f.dir)
+	assert.Contains(t, output, "unusable; that is accepted")
 
 	f.truncate("daily/shop_2026-12-25.sql", 0)
 	status, output := f.run(nil, "verify", "--as-of", "end", f.dir)

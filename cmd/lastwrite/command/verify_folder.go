@@ -109,6 +109,9 @@ func (o *verifyOptions) printBackups(env invocation.Env, w io.Writer, v *verify.
 			printFolded(env, w, line.word()+"  ", line.Name+", "+line.when())
 			printFolded(env, w, underVerdict, line.kind()+prose.If(line.Size > 0, ", %s", line.SizeText())+prose.If(line.Position != "", ", %s", line.Position))
 		}
+		if line.node.Verdict == "" && line.Verdict == report.BackupBad {
+			printFolded(env, w, underVerdict, "unusable; that is accepted, because a later backup has replaced it")
+		}
 		o.printFaults(env, w, folder, line.node)
 	}
 	printHidden(w, len(folder.Entries)-len(lines), "backup")

@@ -47,6 +47,7 @@ func (o *verifyOptions) checkReplays(ctx context.Context, env invocation.Env, ar
 			text := "a restore of " + part.Name + " would end at " + part.Source.String() + ", before its logs do; lastwrite restore says why. " +
 				"One dump of all databases avoids that"
 			v.WarnOf(part.Dump.Series.Name, report.Gap, text, analyze.Name{Kind: analyze.DatabaseName, Text: part.Name})
+			v.EndSeriesAt(ctx, part.Dump.Series.Name, part.Source)
 		}
 	}
 }

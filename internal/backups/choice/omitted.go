@@ -3,6 +3,7 @@ package choice
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -24,6 +25,14 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 		note.Refusal.Do = "Load the dump into a running server"
 		note.Refusal.Next = analyze.BlockLine{Text: "For the command that loads " + b.Name + ", run:", Run: c.restoreLine(b)}
 	}
+	if lacksOnlyEndMark(b) {
+		client := prose.Either(b.Summary.IsSandboxed || strings.Contains(b.Server, "MariaDB"), "mariadb", "mysql")
+		note.Refusal.Do = "If its job ended without an error, load the dump into a running server, without the logs"
+		note.Refusal.Next = analyze.BlockLine{
+			Text: "Load it into an empty database:",
+			Run:  c.line("dump") + recovery.Line(" --choose %s | ", b.Name) + client + prose.If(len(b.Summary.DatabaseNames) == 0, " DATABASE"),
+		}
+	}
 	if b.Outcome() == report.BackupBad {
 		note.Refusal.Next.Text = "Use another backup. To find a good one, give the folder of your backups to this command:"
 	}
@@ -32,6 +41,15 @@ func (c *chooser) noteOmission(severity analyze.Severity, b *backups.Backup) {
 		note.Refusal.Next = analyze.BlockLine{Text: "Write a script that does so:", Run: c.Directories.Command}
 	}
 	c.BackupNotes = append(c.BackupNotes, note)
+}
+
+// lacksOnlyEndMark reports whether a dump has whole statements and rows, and nothing shows that it is complete.
+func lacksOnlyEndMark(b *backups.Backup) bool {
+	s := b.Summary
+	if s == nil || b.Fault != nil || b.Outcome() != report.BackupUnchecked {
+		return false
+	}
+	return s.LacksEndMark && s.Flaw.Kind == "" && s.Application.Tables > 0 && !b.IsHalf()
 }
 
 // line returns a command with the paths of the request.
@@ -88,7 +106,9 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 	case b.Outcome() == report.BackupBad:
 		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason), ""
 	case !b.Loads():
-		return "this backup was not checked: " + b.Verdict.Reason, ""
+		mayBeAltered := b.Summary != nil && b.Summary.PossibleAlteration.Kind != ""
+		return "this backup was not checked: " + b.Verdict.Reason,
+			prose.If(mayBeAltered, "If there is no better backup, load its .sql files with the client and its rows with mariadb-import, and check that column")
 	case !b.IsGood():
 		return b.Lack().Text, ""
 	case b.IsSchemaOnly():

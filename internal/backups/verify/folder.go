@@ -118,6 +118,35 @@ func (v *Verifier) describeSource(ctx context.Context, newest *report.RestorePoi
 	}
 }
 
+// EndSeriesAt withdraws what a series promises beyond a point, at which its restore would end.
+func (r *Result) EndSeriesAt(ctx context.Context, series string, p *backups.Point) {
+	folder, end := r.Backups, describePoint(p)
+	at := slices.IndexFunc(folder.Series, func(s report.Series) bool { return s.Name == series })
+	if at < 0 || folder.Series[at].Newest == nil || folder.Series[at].Newest.Transactions <= end.Transactions {
+		return
+	}
+
+	s := &folder.Series[at]
+	s.Newest = end
+	for i, period := range s.Periods {
+		if period.IsContinuous && !period.From.After(end.Time) && period.To.After(end.Time) {
+			s.Periods[i].To = end.Time
+		}
+	}
+	for i, n := range r.Nodes {
+		if n.Name == end.Backup {
+			r.Nodes[i].RollForward = nil
+		}
+	}
+
+	if folder.Newest != nil && folder.Newest.Backup == end.Backup {
+		newest := *end
+		source, names := p.Provenance(ctx)
+		newest.Source, newest.Undecided = source, folder.Newest.Undecided
+		folder.Newest, folder.Names = &newest, append(folder.Names, names...)
+	}
+}
+
 // seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.
 func seriesNotes(f *backups.Folder) (notes []report.Note) {
 	for _, s := range lists.Where(f.Series, func(s *backups.Series) bool { return s.Point != nil }) {

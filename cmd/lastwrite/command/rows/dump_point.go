@@ -119,7 +119,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal && o.mistake != nil {
 		return nil, errors.New(prose.JoinFirst(refusal.Reasons, 3))
 	} else if isRefusal {
-		return nil, in.refuse(refusal, paths)
+		return nil, in.refuse(ctx, refusal, paths)
 	} else if err != nil {
 		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
@@ -194,12 +194,12 @@ func (in *dumpInput) leftOut(ctx context.Context, plan *pointintime.Plan) ([]str
 	defer progress.Done()
 	sentences, err := plan.ReadLater(ctx, in.choice.Point.Remainder())
 	if refusal, isRefusal := errors.AsType[*pointintime.Refusal](err); isRefusal {
-		return nil, in.refuse(refusal, nil)
+		return nil, in.refuse(ctx, refusal, nil)
 	}
 	return sentences, err
 }
 
-func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
+func (in *dumpInput) refuse(ctx context.Context, r *pointintime.Refusal, paths []string) error {
 	const shown = 10
 	if r.IsUnknownTable {
 		return unmatchedTable(errors.New(r.Reasons[0]))
@@ -227,7 +227,7 @@ func (in *dumpInput) refuse(r *pointintime.Refusal, paths []string) error {
 		lines = append(lines, "to write the other tables as of the point (views and routines only with NAME.*):", in.env.LineWith("--table", patterns...))
 	}
 	if r.IsReachable && p != nil {
-		lines = append(lines, in.wholeRestore(paths))
+		lines = append(lines, in.wholeRestore(ctx, paths))
 	}
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: &advisedRefusal{r, lines}}
 }
@@ -271,10 +271,10 @@ func (o *dumpOptions) patternsOfRest(r *pointintime.Refusal) (patterns []string)
 }
 
 // wholeRestore says how a private server reaches the point.
-func (in *dumpInput) wholeRestore(paths []string) string {
+func (in *dumpInput) wholeRestore(ctx context.Context, paths []string) string {
 	flags := recovery.Line(" --until %s", in.options.Until)
 	if b := in.choice.Point.Backup; !b.IsOfWholeServer() { // without its name, the rehearsal would repeat this dump
-		if len(in.joined)+len(in.choice.Point.Replay.Unmet) > 0 { // a server with only that dump lacks the tables of the other databases
+		if len(in.joined) > 0 || in.choice.Point.LacksLoggedTables(ctx) { // a server with only that dump lacks the tables of the other databases
 			return "for the latest exact point of each database, add --or-earlier"
 		}
 		flags += recovery.Line(" --choose %s", b.Name)
