@@ -37,6 +37,8 @@ type Choice struct {
 	Undecided *backups.Refusal
 	// Loadable is the point of the only dump that is omitted just because it has no accounts, nil if there is none.
 	Loadable *backups.Point
+
+	unreadNote report.Note // see WithdrawUnread
 	// Directories is nil unless dumps with files for each table are all that can be restored.
 	Directories *Directories
 	// Points are those of the backups that have become nodes.

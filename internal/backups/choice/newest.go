@@ -9,6 +9,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/report"
 )
 
 // Newest chooses for commands that read data: the members, the backups that the request names, and the newest intact
@@ -125,5 +126,11 @@ func (c *chooser) noteUnread(ends []*backups.Backup) {
 	if len(others) > 0 {
 		c.note(severity, others[0].Path, "this %s was not read%s; lastwrite verify lists all backups",
 			prose.Either(others[0].Kind == backups.Dump, "SQL dump", "backup"), prose.If(len(others) > 1, ", nor %s", prose.Count(len(others)-1, "other one")))
+		c.unreadNote = c.BackupNotes[len(c.BackupNotes)-1]
 	}
+}
+
+// WithdrawUnread removes the note that counts the backups which were not read, for a command that goes on to read them.
+func (c *Choice) WithdrawUnread() {
+	c.BackupNotes = lists.Where(c.BackupNotes, func(n report.Note) bool { return n != c.unreadNote })
 }

@@ -209,9 +209,10 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"The load inserts the rows that the live tables lack, and discards all later updates of the others. It saves their live values.")
 	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.IsLive() || j.Plan.IsUndo()) {
 		written := j.Plan.TriggersWriteTables()
-		add(true, "The load stops if it would fire the %s %s. %s", prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown),
-			prose.Either(written == "", "To allow that, add --init-command='"+pointintime.FireTriggers+"'.",
-				"That would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help manual undo."))
+		add(true, "The load stops if it would fire the %s %s. To skip a trigger in the load, %s. %s",
+			prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown), pointintime.SkipTriggers,
+			prose.Either(written == "", "Firing it repeats its effects, such as audit rows; to accept that, add --init-command='"+pointintime.FireTriggers+"'.",
+				"Firing it would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help manual undo."))
 	}
 	return notes
 }

@@ -66,6 +66,9 @@ func TestRowsComeBackFromADumpAloneByTheScreens(t *testing.T) {
 	require.Equal(t, printedDump(t, offer), printedDump(t, screen))
 	_, newest := run(t, 4, "undo", s.folder)
 	assert.Contains(t, newest, "--choose shop-2 --table 'DB.*' --put-back count")
+	assert.NotContains(t, newest, "was not read")
+	_, alone := run(t, 4, "undo", s.node.Dir)
+	assert.Contains(t, alone, "lastwrite undo BACKUP")
 	_, beside := run(t, 4, "undo", s.folder, s.node.Dir, "--table", "shop.*", "--at", moment, "--out", t.TempDir()+"/undo")
 	run(t, 0, printedDump(t, beside)...)
 
@@ -112,6 +115,19 @@ func TestLinkedRowsGetOnlyTheirClearedReferences(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, want, s.sql(rows))
 	assert.Equal(t, times, s.sql("SELECT changed FROM shop.jobs ORDER BY id"))
+}
+
+func TestTheListOfDifferingRowsCountsItsRest(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	s.sql("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t SELECT seq, 0 FROM seq_1_to_15;" +
+		"CREATE TRIGGER noted AFTER INSERT ON t FOR EACH ROW SET @n = 1")
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop.sql")
+	s.sql("UPDATE shop.t SET n = 1")
+
+	sql, screen := run(t, 0, "dump", s.folder, "--table", "shop.t", "--put-back", "missing")
+	assert.Regexp(t, `(?s)@lastwrite_is_loading.*@lastwrite_fire_triggers`, screen)
+	assert.Contains(t, s.sql(sql), "and 5 more")
 }
 
 func TestPutBackFollowsItsCondition(t *testing.T) {

@@ -56,6 +56,9 @@ const (
 // FireTriggers is the statement with which the operator lets a load fire the triggers of the live tables.
 const FireTriggers = "SET @lastwrite_fire_triggers = 1"
 
+// SkipTriggers is the other way past a trigger, which leaves no trace.
+const SkipTriggers = "wrap its body in IF @lastwrite_is_loading IS NULL THEN ... END IF"
+
 // Results returns the database in which the load of an undo records what it has done.
 func (p *Plan) Results() string { return prefixOf(p.digest(Destination{})) + resultsSuffix }
 

@@ -98,7 +98,10 @@ func searchTransactions(ctx context.Context, env invocation.Env, args []string, 
 	case o.Undo && isStandalone && binlogs.HasSeqnos:
 		return errSeqnoInLogs
 	case hasNoTransactions && binlogs.HasBackups && (o.Undo || o.Suggests):
+		a.Choice.WithdrawUnread() // the advice reads them
 		return refuseUndoWithoutLogs(ctx, env, args, o, from)
+	case isStandalone && o.Undo, hasNoTransactions && o.Suggests:
+		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errNoLogsNorBackup}
 	case isStandalone, o.List && (isLoneNodeWithoutCache || hasNoNode):
 		return &invocation.Exit{Status: invocation.ExitIncomplete, Err: errNoTransactions}
 	case err != nil:

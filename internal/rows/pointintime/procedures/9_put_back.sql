@@ -108,6 +108,9 @@ BEGIN
   WHILE target IS NOT NULL DO
     CALL run((SELECT CONCAT('SELECT ', QUOTE(label), ' AS differs_in, ', key_names, ' FROM results.differing_', target, ' WHERE lastwrite_run = 1 LIMIT 10')
       FROM targets WHERE number = target));
+    IF (SELECT differing_rows FROM differences WHERE number = target) > 10 THEN
+      SELECT CONCAT('and ', differing_rows - 10, ' more') AS not_listed FROM differences WHERE number = target;
+    END IF;
     SET target = (SELECT MIN(number) FROM differences WHERE differing_rows > 0 AND number > target);
   END WHILE;
 END;;
