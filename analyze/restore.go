@@ -197,6 +197,8 @@ type KeptDump struct {
 	NeedsComments bool `json:"needs_comments,omitempty"` // a client that strips comments would break a trigger or an event
 	LocksTooFew   bool `json:"locks_too_few,omitempty"`  // its LOCK TABLES omits the sequence of a default, so a server may refuse the rows
 
+	HasOtherCharset bool `json:"has_other_charset,omitempty"` // its rows are not in UTF-8, as its definitions are
+
 	Into string `json:"-" report:"-"` // the database for a dump that selects none, "" for any other
 }
 

@@ -183,6 +183,9 @@ func (r *restoreRun) appendDump() shell.Code {
 	if d.LocksTooFew { // every quote stays, so a name with a line break cannot become a statement
 		filters = append(filters, `s/^LOCK TABLES \([^,]*\) WRITE;/SELECT 0 AS \1 LIMIT 0;/`)
 	}
+	if d.HasOtherCharset { // around a CREATE TABLE it switches only the client to UTF-8, which alters the members of an ENUM and the defaults
+		filters = append(filters, `s/^[/*!0-9 ]*SET character_set_client = \([@a-z_0-9]*\)/&, character_set_connection = \1/`)
+	}
 
 	if len(filters) == 0 {
 		return recovery.Commandf("cat %s >> replay.sql", r.dump)

@@ -27,9 +27,9 @@ sql_of_kind() {
 		[ -f "$file" ] || continue
 		case $2:$file in
 		post:*-schema-post.sql | triggers:*-schema-triggers.sql) delimit_programs <"$file" ;;
-		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && cat "$file" ;;
+		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && note_masked "$file" && define_in_utf8 <"$file" ;;
 		rows:*-schema-post.sql | rows:*-schema-triggers.sql | rows:*-schema-view.sql) continue ;;
-		rows:*) keep_values && locate_rows "${1%/*}" <"$file" ;;
+		rows:*) keep_values && refuse_masked "$prefix" "$file" && locate_rows "${1%/*}" <"$file" ;;
 		*) continue ;;
 		esac && echo && rm "$file" || return
 	done
@@ -37,6 +37,24 @@ sql_of_kind() {
 
 # keep_values comes before each file, because mydumper 0.10 sets no SQL mode. By default, a server replaces an ID of 0.
 keep_values() { echo "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO';"; }
+
+# define_in_utf8 copies a definition, which a server prints in UTF-8 whatever the job asks for. Over a connection of another
+# character set, the members of an ENUM, the defaults and the values of partitions would become other text.
+define_in_utf8() {
+	LC_ALL=C sed -e 's|^\(/[*]!40101 SET NAMES \)binary|\1utf8mb4|' \
+		-e 's|^/[*]![0-9]* SET character_set_client = \(utf8[mb34]*\)|&, character_set_connection = \1|'
+}
+
+# note_masked FILE marks a table whose ENUM or SET may have lost a member: a server prints a character of four bytes there as "?".
+note_masked() { ! LC_ALL=C grep -aqE '^  .* (enum|set)[(].*[?]' "$1" || : >"${1%-schema.sql}.masked"; }
+
+# refuse_masked PREFIX FILE makes the load fail where it would empty such a value. Other files need the lax mode for an empty ENUM value.
+refuse_masked() {
+	table=${2#"$1".}
+	if [ -e "$1.${table%%.*}.masked" ] && LC_ALL=C grep -aq "$(printf '[\360-\377]')" "$2"; then
+		echo "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES,STRICT_ALL_TABLES';"
+	fi
+}
 
 locate_rows() { LC_ALL=C sed "s,^LOAD DATA LOCAL INFILE '\\(.*[.]dat\\)[.a-z]*' ,LOAD DATA LOCAL INFILE '$1/\\1' ,"; }
 
@@ -71,7 +89,7 @@ sql_of_tab() {
 		[ -f "${file%.sql}.txt" ] || continue
 		number=$((number + 1)) # the name of the file must not become SQL
 		mv "${file%.sql}.txt" "$1/rows-$number" &&
-			LC_ALL=C sed "\\,$triggers_start,,\$d" "$file" && load_statement "$1/rows-$number" <"$file" &&
+			LC_ALL=C sed "\\,$triggers_start,,\$d" "$file" | define_in_utf8 && load_statement "$1/rows-$number" <"$file" &&
 			LC_ALL=C sed -n "\\,$triggers_start,,\$p" "$file" >>"$1/triggers" && rm "$file" || return
 	done
 	[ ! -f "$1/triggers" ] || cat "$1/triggers"
@@ -79,6 +97,7 @@ sql_of_tab() {
 
 # load_statement FILE reads a table's definition. The rows have all columns, also generated and invisible ones, and unconverted bytes.
 # LOAD DATA LOCAL only warns of rows that do not fit, so a further statement fails then. An empty ENUM value has a warning of its own.
+# Those are counted in the file, because in the table a value that did not fit is empty too.
 load_statement() {
 	LC_ALL=C awk -v file="$1" -v q="'" '
 		/^.[*]!40103 SET TIME_ZONE=.[+]00:00/ { is_utc = 1 }
@@ -87,21 +106,30 @@ load_statement() {
 		is_inside && match($0, /^  `([^`]|``)*` /) {
 			column = substr($0, 3, RLENGTH - 3)
 			type = substr($0, RLENGTH + 1)
+			fields++
 			if (type ~ /^[^\047]* GENERATED ALWAYS AS /) column = "@generated"
-			else if (type ~ /^enum/) empty = empty " + IFNULL(SUM(" column " = 0), 0)"
+			else if (type ~ /^enum/ && type !~ /[(,]\047\047[,)]/) enum[++enums] = fields
 			else if (type ~ /^json/) {
 				sets = sets (sets == "" ? " SET " : ", ") column " = CONVERT(@json" NR " USING utf8mb4)"
 				column = "@json" NR
 			}
 			columns = columns (columns == "" ? "" : ", ") column
 		}
+		function count_empty(line, field, found, before, i, empty) {
+			while (enums && (getline line <file) > 0) {
+				gsub(/\\./, "x", line) # a backslash is left only before a line break within a value
+				found = split(line "\t", field, "\t") - 1
+				for (i = 1; i <= enums; i++) empty += enum[i] > before && enum[i] - before <= found && field[enum[i] - before] == ""
+				before = line ~ /\\$/ ? before + found - 1 : 0
+			}
+			return sprintf("%.0f", empty)
+		}
 		END {
 			if (table == "") exit 1
 			print "SET NAMES utf8mb4, sql_notes = 0, sql_mode = " q "NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES" q ", time_zone = " (is_utc ? q "+00:00" q : "DEFAULT") ";"
 			print "LOAD DATA LOCAL INFILE " q file q " INTO TABLE " table " CHARACTER SET binary (" columns ")" sets ";"
 			print "SET @warnings = @@warning_count;"
-			allowed = empty == "" ? "0" : "(SELECT 0" empty " FROM " table ")"
-			print "SET sql_mode = IF(@warnings > " allowed ", " q "the rows of the last table do not fit its columns" q ", @@sql_mode);"
+			print "SET sql_mode = IF(@warnings > " count_empty() ", " q "the rows of the last table do not fit its columns" q ", @@sql_mode);"
 		}'
 }
 

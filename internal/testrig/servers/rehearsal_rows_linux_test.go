@@ -86,9 +86,12 @@ const tablesOfDirectories = "CREATE DATABASE shop; USE shop; SET sql_mode = 'NO_
 	"CREATE TABLE child (id INT AUTO_INCREMENT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parent (id)); CREATE TABLE `au-dit` (id INT);" +
 	"CREATE TRIGGER t AFTER INSERT ON child FOR EACH ROW INSERT INTO `au-dit` VALUES (NEW.id);" +
 	"INSERT INTO parent (id, l, at, b, e) VALUES (1, x'fc', '2020-01-01', x'00ff0a5c', 'none'); INSERT INTO child VALUES (0, 1), (5, 1);" +
+	"SET NAMES utf8mb4; CREATE TABLE old (t VARCHAR(4) DEFAULT 'a\\n\\tb', e ENUM('0', 'prüfer'), d CHAR(4) DEFAULT 'café', b BINARY(1) DEFAULT x'ff') CHARSET latin1;" +
+	"INSERT INTO old (e) VALUES ('prüfer'), ('0'), ('none'), (NULL);" +
 	"CREATE VIEW z AS SELECT id FROM child; CREATE VIEW a AS SELECT id FROM z"
 
 const stateOfDirectories = "CHECKSUM TABLE shop.child, shop.`au-dit` EXTENDED; SELECT id, HEX(l), at, HEX(b), twice, e + 0 FROM shop.parent;" +
+	"SELECT e + 0, HEX(e), HEX(DEFAULT(d)), HEX(DEFAULT(b)) FROM shop.old;" +
 	"SELECT * FROM shop.a; SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = 'shop'"
 
 func TestDirectoriesLoadAndAreRehearsed(t *testing.T) {
@@ -101,7 +104,7 @@ func TestDirectoriesLoadAndAreRehearsed(t *testing.T) {
 	want := server.sql(stateOfDirectories)
 
 	for name, tt := range map[string]struct{ program, job string }{
-		"tab":      {"mariadb-dump", `mkdir -m 777 backup/shop && mariadb-dump "$@" --tab="$PWD/backup/shop" shop`},
+		"tab":      {"mariadb-dump", `mkdir -m 777 backup/shop && mariadb-dump "$@" --default-character-set=binary --tab="$PWD/backup/shop" shop`},
 		"mydumper": {"mydumper", `mydumper -u root -S "$(mariadb "$@" -NBe 'SELECT @@socket')" --triggers --compress -B shop -o backup/night`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -124,6 +127,12 @@ func TestDirectoriesLoadAndAreRehearsed(t *testing.T) {
 			require.Zero(t, status, out)
 			source.sql("SET GLOBAL time_zone = DEFAULT")
 			assert.Equal(t, want, source.sql(stateOfDirectories))
+
+			// The server dumps this member as a question mark. The empty values must not excuse that.
+			source.sql("SET NAMES utf8mb4; CREATE TABLE shop.masked (e ENUM('🙂')) CHARSET utf8mb4; INSERT INTO shop.masked VALUES ('🙂')")
+			source.shell("mkdir -p masked/backup && cd masked && " + tt.job)
+			source.sql("DROP TABLE shop.masked")
+			rehearsalOf(t, source, "masked/backup").expect(1, "the server refuses")
 
 			if name == "tab" { // as after --fields-terminated-by
 				source.shell(`cp -r backup commas && tr '\t' , < backup/shop/child.txt > commas/shop/child.txt`)

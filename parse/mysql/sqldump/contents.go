@@ -182,6 +182,7 @@ func (p *parser) noteStatement(line []byte) *table {
 	}
 	if m := setNames.FindSubmatch(line); m != nil {
 		p.charset = string(m[1])
+		p.HasOtherCharset = p.HasOtherCharset || !strings.HasPrefix(strings.ToLower(p.charset), "utf8")
 	}
 	if name, isLock := bytes.CutPrefix(line, []byte("LOCK TABLES ")); isLock {
 		p.noteLock(name)

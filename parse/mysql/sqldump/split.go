@@ -55,6 +55,12 @@ func (s Session) Script() string {
 		"/*M!101100 SET system_versioning_insert_history = " + cmp.Or(s.insertsHistory, "0") + " */;\n"
 }
 
+// altersDefinitions reports whether the text is UTF-8 and the connection is not. mysqldump switches only the first for a CREATE TABLE,
+// so the members of an ENUM, the defaults and the values of partitions would become other text.
+func (s Session) altersDefinitions() bool {
+	return strings.HasPrefix(s.client, "'utf8") && s.connection != "" && !strings.HasPrefix(s.connection, "'utf8")
+}
+
 func (s *Session) variable(name string) *string {
 	return map[string]*string{
 		"character_set_client": &s.client, "character_set_connection": &s.connection, "collation_connection": &s.collation, "sql_mode": &s.mode,
@@ -143,6 +149,9 @@ func (p *parser) show(text string, start mark, rows int64, isRepeat bool) {
 	s.origin = origin{start: start, end: p.in.mark(), syntax: p.syntax, isAfterEnd: p.IsComplete, isRepeat: isRepeat}
 	s.Size = s.end.offset - start.offset - int64(len(p.delimiter))
 
+	if rows == 0 && s.Session.altersDefinitions() && createTable.MatchString(text) {
+		s.Session.connection = s.Session.client
+	}
 	if rows > 0 { // only an INSERT has rows
 		place, _ := p.splitter.inserts.Table(text, s.Database)
 		s.Table, s.Text = nameAt(place), place.Unqualified(text)

@@ -63,6 +63,9 @@ type Summary struct {
 	Flaw          Flaw   // the first one
 	UndefinedLine int64  // of the first rows for a table that the dump does not create, 0 if there are none
 	LossyCharset  string // the dump's character set, if a table has a larger one and its rows have question marks
+
+	HasOtherCharset bool // it sets another one than UTF-8
+
 	// UnreadCharset is the dump's character set if that, and no damage, may be the cause of Flaw or UndefinedLine.
 	UnreadCharset string
 
