@@ -19,6 +19,10 @@ type Period struct {
 	IsContinuous bool      // logs lead to each transaction in it; otherwise only the backups themselves can be restored
 	Gap          *logs.Gap // ends it; nil if none does
 
+	// These are of a continuous one.
+	Reach   *Point    // its end, from its oldest backup
+	Members []*Backup // the oldest first
+
 	unmet []logs.Need
 }
 
@@ -59,6 +63,7 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 		if reached != nil && reached.passes(b) {
 			last := &periods[len(periods)-1]
 			last.Backups++
+			last.Members = append(last.Members, b)
 			if b == s.Point.Backup {
 				last.unmet = append(last.unmet, reached.tablesMissingFrom(b)...)
 			}
@@ -83,7 +88,7 @@ func (f *Folder) periodsOf(ctx context.Context, s *Series) (periods []Period) {
 
 		period := Period{From: b.Time.Estimate(), To: reached.Time().Estimate(), Backups: 1, IsContinuous: isContinuous, unmet: reached.Replay.Unmet}
 		if isContinuous {
-			period.Gap = reached.Gap
+			period.Gap, period.Reach, period.Members = reached.Gap, reached, []*Backup{b}
 		}
 		periods = append(periods, period)
 	}

@@ -269,7 +269,7 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 
 	selection := tables.NewSelection([]string{tables.Pattern(part.Name + ".*")})
 	found, err := pointintime.FindDestructions(ctx, &part.Source.Replay, selection)
-	printRow(env, "replays", pointintime.DescribeDestructions(found, new(analyze.Names))...)
+	printRow(env, "replays", pointintime.DescribeDestructions(slices.DeleteFunc(found, r.Skips), new(analyze.Names))...)
 	return err
 }
 

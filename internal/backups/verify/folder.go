@@ -22,7 +22,11 @@ import (
 // Result returns the verdicts on the backups that were verified, and on the entries that hold none. It is nil if there is nothing to say.
 func (v *Verifier) Result(ctx context.Context, chosen backups.Resolution) *Result {
 	f := v.folder
-	r := &Result{IsDeep: v.Options.Deep}
+	r := &Result{IsDeep: v.Options.Deep, periods: map[string][]backups.Period{}}
+	for _, s := range f.Series {
+		r.periods[s.Name] = s.Periods
+	}
+
 	family := f.Family()
 	hasAccounts := slices.ContainsFunc(f.Backups, func(b *backups.Backup) bool { return b.IsGood() && (b.Summary == nil || b.Summary.HasUsers) })
 	for _, b := range slices.Concat(f.NewestFirst(), f.Absent) {
@@ -145,6 +149,44 @@ func (r *Result) EndSeriesAt(ctx context.Context, series string, p *backups.Poin
 		newest.Source, newest.Undecided = source, folder.Newest.Undecided
 		folder.Newest, folder.Names = &newest, append(folder.Names, names...)
 	}
+}
+
+// BreakPeriods withdraws the points between the backups of each period whose replay is not exact, and reports whether there was one.
+// The points after the newest backup are left to EndSeriesAt, which precedes it.
+func (r *Result) BreakPeriods(series string, isInexact func(*backups.Point) bool) (isBroken bool) {
+	at := slices.IndexFunc(r.Backups.Series, func(s report.Series) bool { return s.Name == series })
+	if at < 0 || len(r.periods[series]) != len(r.Backups.Series[at].Periods) {
+		return false
+	}
+
+	s := &r.Backups.Series[at]
+	var periods []report.Period
+	for i, period := range s.Periods {
+		own := r.periods[series][i]
+		if !own.IsContinuous || !isInexact(own.Reach) {
+			periods = append(periods, period)
+			continue
+		}
+
+		isBroken = true
+		members, last := own.Members, own.Members[len(own.Members)-1]
+		isContinued := s.Newest != nil && s.Newest.Backup == last.Name && s.Newest.Transactions > 0
+		if isContinued {
+			members = members[:len(members)-1]
+		}
+		if n := len(members); n > 0 {
+			periods = append(periods, report.Period{From: period.From, To: members[n-1].Time.Estimate(), Backups: n, Gap: prose.If(!isContinued, "%s", period.Gap)})
+		}
+		if isContinued {
+			period.From, period.Backups = last.Time.Estimate(), 1
+			periods = append(periods, period)
+		}
+	}
+	if isBroken {
+		s.Periods = periods
+		delete(r.periods, series) // they no longer correspond
+	}
+	return isBroken
 }
 
 // seriesNotes says whose logs continue the backups, which logs do not, and which changes are no warning.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/report"
@@ -42,6 +43,7 @@ type Result struct {
 	// These are by series.
 	isTooOld map[string]bool
 	entries  map[string][]report.Backup
+	periods  map[string][]backups.Period // in the order of those in Backups
 }
 
 // Clusters verifies every node of the clusters. originOf is nil if they were not read from a list of entries.
@@ -107,6 +109,7 @@ func (r *Result) Merge(folder *Result) *Result {
 	r.Notes = slices.Concat(folder.Notes, r.Notes)
 	r.Unmet = slices.Concat(folder.Unmet, r.Unmet)
 	r.Backups = mergeBackups(folder.Backups, r.Backups)
+	r.periods = folder.periods
 	r.settle()
 	return r
 }

@@ -94,6 +94,40 @@ func TestADatabaseThatCannotBeReplayedIsRestoredAsFarAsPossible(t *testing.T) {
 	assert.Regexp(t, `(?s)^5\s.*CHARSET=utf8mb4`, s.sql("SELECT SUM(n) FROM mixed.t; SHOW CREATE TABLE mixed.v"))
 }
 
+func TestDefinitionsOfADumpInAnotherCharacterSetStayAsTheyWere(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{Binlog: true})
+	s.sql(`SET NAMES utf8mb4; CREATE DATABASE old;
+		CREATE TABLE old.t (e ENUM('prüfer'), d CHAR(4) DEFAULT 'café', u CHAR(1) CHARSET utf8mb4 DEFAULT '日') CHARSET latin1;
+		INSERT INTO old.t (e, u) VALUES ('prüfer', 'a')`)
+	const state = "SELECT HEX(e), HEX(d), HEX(DEFAULT(d)), HEX(DEFAULT(u)) FROM old.t"
+	want := s.sql(state)
+
+	for _, charset := range []string{"binary", "latin1"} {
+		s.shell(s.folder, "dump --default-character-set="+charset+" --databases old > old.sql")
+		sql, _ := run(t, 0, "dump", s.folder)
+		s.sql("DROP DATABASE old")
+		s.pipe(sql)
+		assert.Equal(t, want, s.sql(state), charset)
+	}
+}
+
+func TestNoPointIsPromisedAtWhichMyISAMLacksChanges(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{Binlog: true})
+	s.sql(`CREATE DATABASE forum; CREATE TABLE forum.hits (n INT) ENGINE = MyISAM; INSERT INTO forum.hits VALUES (1);
+		CREATE TABLE forum.posts (id INT PRIMARY KEY); CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY)`)
+	s.dumpByName("DO 0", "forum", "shop")
+	s.sql("UPDATE forum.hits SET n = 2; INSERT INTO shop.t VALUES (1)")
+
+	page := s.restore(1, "forum", "shop")
+	assert.Contains(t, page, "changes of forum.hits are lost")
+	assert.NotContains(t, page, "replays")
+
+	_, verdict, _ := cli.Run(t, "verify", s.folder)
+	assert.Regexp(t, `(?s)forum.sql: .*\n +the backup of .*shop.sql: .*\n +any point from`, string(verdict))
+}
+
 func TestRowsComeBackFromTheDumpsOfSeveralDatabases(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, realserver.Options{Binlog: true})

@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 )
 
 // A Replay is what dump --or-earlier makes of one database. With the zero value, it reaches its point, and needs no such flag.
@@ -21,6 +22,8 @@ type Replay struct {
 	Earlier  *backups.Point // that it reaches instead; nil without an obstacle
 	Losses   []string       // the tables that stay as the dump has them, and the objects that are left out
 
+	Unreplayed []pointintime.UnreplayedTable
+
 	Caveats        []string
 	HasEvents      bool
 	UsesSystemZone bool
@@ -28,6 +31,20 @@ type Replay struct {
 
 // IsWhole reports whether all of the database reaches the point.
 func (r Replay) IsWhole() bool { return r.Failure == nil && r.Obstacle == "" && len(r.Losses) == 0 }
+
+// LosesWrites reports whether the logs change a table that stays as the dump has it.
+func (r Replay) LosesWrites() bool {
+	return slices.ContainsFunc(r.Unreplayed, func(t pointintime.UnreplayedTable) bool { return t.IsWritten })
+}
+
+// Skips reports whether a statement concerns only such tables.
+func (r Replay) Skips(d *pointintime.Destruction) bool {
+	isReplayed := func(p ddl.Place) bool {
+		name := pointintime.Name{Database: p.Database, Object: p.Object}
+		return !slices.ContainsFunc(r.Unreplayed, func(t pointintime.UnreplayedTable) bool { return t.Name == name })
+	}
+	return len(d.Targets) > 0 && !slices.ContainsFunc(d.Targets, isReplayed)
+}
 
 // ForecastReplays plans the dump of each database that follows logs, and writes nothing. It reads the definitions of each dump once,
 // and the logs at least once for each database.
@@ -62,6 +79,7 @@ func (d databaseDump) forecast(ctx context.Context, failure error) Replay {
 	}
 
 	r.Losses, r.Caveats, r.UsesSystemZone = d.plan.Losses(), d.plan.Caveats(), d.plan.UsesSystemZone()
+	r.Unreplayed = d.plan.Unreplayed()
 	r.HasEvents = slices.ContainsFunc(d.plan.Objects, func(o *pointintime.Object) bool { return o.Kind == "event" })
 	return r
 }
