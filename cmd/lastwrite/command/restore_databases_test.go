@@ -292,3 +292,22 @@ func TestUndoOffersTheChildrenInOtherDumps(t *testing.T) {
 	_, _, messages := cli.Run(t, "undo", folder, "--table", "shop.t")
 	assert.Contains(t, messages, " --table shop.t --table archive.t --table billing.t --put-back count")
 }
+
+func TestPutBackGivesTheCommandWithoutOtherEngines(t *testing.T) {
+	folder := t.TempDir()
+	const tables = "CREATE TABLE `hits` (\n  `a` int,\n  PRIMARY KEY (`a`)\n) ENGINE=MyISAM;\nINSERT INTO `hits` VALUES (1);\n"
+	for _, database := range []string{"forum", "shop"} {
+		text := fmt.Sprintf(dumpOfDatabase, database, prose.If(database == "forum", tables)+closingLine)
+		text = strings.Replace(text, "`n` int(11)", "`n` int(11),\n  PRIMARY KEY (`n`)", 1)
+		require.NoError(t, os.WriteFile(filepath.Join(folder, database+".sql"), []byte(text), 0o600))
+	}
+
+	status, sql, messages := cli.Run(t, "dump", folder, "--table", "forum.*,shop.*", "--put-back", "count")
+	assert.Equal(t, 4, status)
+	assert.NotContains(t, string(sql), "CREATE")
+	assert.Regexp(t, `(?s)not forum.hits.*--table forum.t --table 'shop.\*'.* \| mariadb`, messages)
+
+	status, _, messages = cli.Run(t, "dump", folder, "--table", "forum.t,shop.*", "--put-back", "count")
+	assert.Zero(t, status, messages)
+	assert.Regexp(t, `(?s)2\srows\sof\s\S+forum.sql\sand\s\S+shop.sql`, messages)
+}

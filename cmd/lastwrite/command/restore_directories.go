@@ -93,7 +93,8 @@ func printDirectories(ctx context.Context, env invocation.Env, chosen *choice.Ch
 
 	databases := analyze.Gather(points, func(p *backups.Point) []string { return choice.ApplicationDatabases(p.Backup) })
 	isOfMydumper, hasLogs := points[0].Backup.IsOfMydumper(), points[0].Replay.Transactions > 0
-	lacks := prose.Either(isOfMydumper, "the accounts, the time zones of events, which get the server's, and any routines, triggers or events that the job did not dump",
+	lacks := prose.Either(isOfMydumper, "the accounts, the SQL modes of triggers, routines and events and the time zones of events, which get the server's, "+
+		"and any routines, triggers or events that the job did not dump",
 		"the accounts, the default character set of each database, and the routines, events and sequences, which the job printed instead")
 	needs := "Use a running server without " + prose.Either(load.NeedsEmptyServer, "other", "these") + " databases."
 	loadPage{

@@ -32,6 +32,10 @@ func TestNoDirectoryIsLeftOutInSilence(t *testing.T) {
 	assert.Zero(t, status)
 	assert.Regexp(t, `(?s)^2 databases can be restored.\n  Loss .* -o load.sh\n\nforum and library\n`, string(page))
 
+	_, _, advice := cli.Run(t, "undo", folder, "--table", "forum.*")
+	assert.Regexp(t, `(?s)spare server.*mariadb-dump.*--put-back`, advice)
+	assert.NotContains(t, advice, "no usable backup")
+
 	script := filepath.Join(t.TempDir(), "load.sh")
 	status, _, messages := cli.Run(t, "restore", folder, "-o", script)
 	require.Zero(t, status, messages)

@@ -183,8 +183,10 @@ func (c *chooser) isReadable(ctx context.Context, b *backups.Backup) bool {
 }
 
 func whyNoDirectory(b *backups.Backup) string {
-	return b.Path + " has its own files for each table, which dump does not read; " + backups.LoadOfDirectory
+	return b.Path + " has its own files for each table, which dump does not read; " + backups.LoadOfDirectory + rowsFromSpare
 }
+
+const rowsFromSpare = "\nto get rows from there into the live tables, run mariadb-dump on the spare server, and give its file to lastwrite dump --put-back"
 
 func (t *Tables) chooseAtPoint(ctx context.Context, c *chooser) (*Choice, error) {
 	f := c.folder
@@ -260,8 +262,13 @@ func (c *chooser) whyNoPoint() string {
 		return whyNoDirectory(p.Backup)
 	}
 
+	good := lists.Where(c.folder.NewestFirst(), func(b *backups.Backup) bool { return b.Verdict != nil && b.IsGood() })
+	if len(good) > 0 && !slices.ContainsFunc(good, func(b *backups.Backup) bool { return b.Kind != backups.Dump || !b.IsDir }) {
+		return "the usable backups have their own files for each table, which dump does not read; choose one, and " + backups.LoadOfDirectory + rowsFromSpare
+	}
+
 	const shown = 3
-	lines := []string{"no usable backup is known to be from before " + c.Target.Text}
+	lines := []string{prose.Either(c.Target.IsEnd(), "no usable backup was found", "no usable backup is known to be from before "+c.Target.Text)}
 	for _, b := range c.folder.NewestFirst() {
 		switch {
 		case len(lines) > shown || b.Verdict == nil:

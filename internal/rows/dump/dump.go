@@ -74,6 +74,7 @@ type Entry struct {
 	constraints  []definition                         // follow all tables
 	isUnsafe     bool                                 // a client could misread its definition, so it cannot be opened
 	position     logs.Offset                          // see SetPosition
+	joinedFrom   string                               // the title of its dump, if Join has added it
 }
 
 // A definition is a statement, and the function that returns the SQL which runs one like it under its settings.

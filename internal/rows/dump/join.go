@@ -70,6 +70,7 @@ func (s *Source) Join(other *Source) {
 
 	for _, e := range other.Tables {
 		if !hasTable[pointintime.Name{Database: e.Database, Object: e.Table}] {
+			e.joinedFrom = cmp.Or(e.joinedFrom, other.Header.Title)
 			s.Tables = append(s.Tables, e)
 		}
 	}

@@ -123,8 +123,9 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	}
 	all := append(j.Plan.Tables(), lists.Map(j.Plan.Unreplayed(), func(t pointintime.UnreplayedTable) pointintime.Name { return t.Name })...)
 	names := prose.JoinFirst(lists.Map(all, func(n pointintime.Name) string { return strings.TrimPrefix(n.String(), ".") }), 3)
+	dumps := lists.Distinct(j.Plan.Origins(), func(n pointintime.Name) string { return cmp.Or(entries[n].joinedFrom, base) })
 	summary.verdict = fmt.Sprintf("Dumped %s%s: %s of %s.", cmp.Or(names, "no table"), prose.If(j.Into != "", " for the database %s", j.Into),
-		prose.Count(rows, "row"), base)
+		prose.Count(rows, "row"), cmp.Or(prose.JoinFirst(dumps, prose.MostNamed), base))
 	if j.Plan.Point.Log != "" {
 		changes := prose.Count(counts.Rows, "row change") + prose.If(counts.Statements > 0, ", %s", prose.Count(counts.Statements, "statement")) +
 			" and " + prose.Count(counts.SchemaChanges, "schema change")

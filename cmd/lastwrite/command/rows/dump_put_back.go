@@ -18,8 +18,10 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -39,6 +41,39 @@ func (o *dumpOptions) checkPutBack() error {
 		return invocation.Usage("--put-back cannot be combined with --into, --replace, --list, --format, --accounts or --unrecovered")
 	}
 	return nil
+}
+
+// refuseOtherEngines names the tables of a pattern at which the load would stop, and gives the command for the rest.
+// A table that is named is left to the load, because the live one may have been converted since.
+func (in *dumpInput) refuseOtherEngines(backup *pointintime.Backup, plan *pointintime.Plan) error {
+	if in.options.PutBack == "" {
+		return nil
+	}
+
+	isOther := map[pointintime.Name]bool{}
+	for _, t := range backup.Tables {
+		isOther[t.Name] = len(t.Statements) > 0 && ddl.OtherEngine(t.Statements[0]) != "" && !slices.Contains(in.options.Tables, patternOf(t.Name))
+	}
+	r := &pointintime.Refusal{Inexact: lists.Map(plan.Unreplayed(), func(t pointintime.UnreplayedTable) pointintime.Name { return t.Name })}
+	for _, name := range plan.Tables() {
+		if isOther[name] {
+			r.Inexact = append(r.Inexact, name)
+		} else {
+			r.Exact = append(r.Exact, name)
+		}
+	}
+	if len(r.Inexact) == 0 {
+		return nil
+	}
+
+	names := prose.JoinFirst(lists.Map(r.Inexact, pointintime.Name.String), prose.MostNamed)
+	text := "--put-back takes only tables of InnoDB, and not " + escape.Text(names) + "; for a copy of the others, use --into instead"
+	if rest := in.options.patternsOfRest(r); len(rest) > 0 {
+		p := cmp.Or(in.choice.Point, in.choice.Source)
+		client := prose.If(in.options.Out == "", " | %s", prose.Either(p != nil && p.Origin().IsMySQL, "mysql", "mariadb"))
+		text += "\nnothing was written; for the tables of InnoDB:\n" + in.env.LineWith("--table", rest...) + client
+	}
+	return errors.New(text)
 }
 
 // offerPutBack returns the advice for a backup that no logs continue. which describes it, and input has the paths and their flags.
