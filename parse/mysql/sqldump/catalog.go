@@ -90,7 +90,8 @@ func (p *parser) noteLock(name []byte) {
 
 // objectOf returns the object that a statement creates. Its kind is "" if that is none.
 func (p *parser) objectOf(create []byte) Object {
-	statement := ddl.Parse(string(create[:min(len(create), HeadSize)]), p.database)
+	text := p.decoded(string(create))
+	statement := ddl.Parse(text[:min(len(text), HeadSize)], p.database)
 	object := Object{Kind: objectKinds[statement.Kind]}
 	if object.Kind != "" {
 		object.TableName = nameAt(statement.Places[0])

@@ -1,8 +1,10 @@
 package sqldump
 
 import (
+	"regexp"
 	"unicode/utf8"
 
+	"github.com/lastwrite/lastwrite/parse/mysql/charset"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
@@ -20,4 +22,22 @@ func (p *parser) noteForeignName(name TableName) {
 	if p.Flaw.Kind == "" && !utf8.ValidString(name.Table) && isNarrower(p.charset, "utf8") {
 		p.UnreadCharset = p.charset
 	}
+}
+
+// setClient has no group for a variable, which switches back.
+var setClient = regexp.MustCompile(`^(?:/\*!\d+ )?SET character_set_client *= *(\w*)`)
+
+// decoded returns a definition in UTF-8, to read its names. mysqldump writes tables in UTF-8, but views and stored programs in the
+// character set of the client that created them. Text that cannot be decoded stays as it is.
+func (s syntax) decoded(definition string) string {
+	if s.switchedCharset == "" || isUTF8(s.switchedCharset) {
+		return definition
+	}
+
+	id, isKnown := charset.Find(s.switchedCharset)
+	collation, _ := charset.ByID(id, false)
+	if text, ok := collation.Decode([]byte(definition)); ok && isKnown {
+		return string(text)
+	}
+	return definition
 }

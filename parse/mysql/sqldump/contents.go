@@ -180,8 +180,11 @@ func (p *parser) noteStatement(line []byte) *table {
 		p.IsComplete = p.IsComplete && !p.isOtherProgram()
 		return t
 	}
+	if m := setClient.FindSubmatch(line); m != nil {
+		p.switchedCharset = string(m[1])
+	}
 	if m := setNames.FindSubmatch(line); m != nil {
-		p.charset = string(m[1])
+		p.charset, p.switchedCharset = string(m[1]), ""
 		p.HasOtherCharset = p.HasOtherCharset || !strings.HasPrefix(strings.ToLower(p.charset), "utf8")
 	}
 	if name, isLock := bytes.CutPrefix(line, []byte("LOCK TABLES ")); isLock {

@@ -64,7 +64,7 @@ func ReadIndex(r io.Reader) (_ *Index, err error) {
 		}
 	}
 	x.Definitions = slices.Concat(others, ddl.InOrderOfUse(views, func(o *Definition) (ddl.Name, []ddl.Name) {
-		return ddl.NewName(o.Name.Database, o.Name.Table), ddl.Parse(o.Create.Text, o.Name.Database).Mentions
+		return ddl.NewName(o.Name.Database, o.Name.Table), ddl.Parse(o.Create.decoded(o.Create.Text), o.Name.Database).Mentions
 	}))
 	return x, err
 }
@@ -88,6 +88,9 @@ func (x *Index) add(s *Statement) {
 	case st.Kind == "TABLE" || st.Kind == "SEQUENCE" || st.Kind == "INDEX":
 		x.addSchemaChange(s, st)
 	case st.Verb == "CREATE" && (st.Kind == "VIEW" || st.IsStoredProgram()):
+		if decoded := ddl.Parse(s.decoded(s.Text), s.Database); decoded.Kind == st.Kind {
+			st = decoded
+		}
 		o := &Definition{Kind: st.Kind, Name: nameAt(st.Places[0]), Create: *s}
 		if st.Kind == "TRIGGER" && len(st.Places) > 1 {
 			o.Table = st.Places[1].Object

@@ -62,3 +62,18 @@ func FuzzReadIndex(f *testing.F) {
 		}
 	})
 }
+
+func TestNamesOfObjectsFromALatin1Client(t *testing.T) {
+	const trigger = "CREATE TRIGGER `l\xf6schung` BEFORE DELETE ON `ma\xdfe` FOR EACH ROW DO '\xe4'"
+	x, err := ReadIndex(strings.NewReader("USE `zürich`;\nCREATE TABLE `maße` (id int);\nCREATE VIEW `männer` AS SELECT NULL;\n" +
+		"/*!50003 SET character_set_client  = latin1 */ ;\n" + trigger + ";\nCREATE VIEW `m\xe4nner` AS SELECT 1;\n" +
+		"/*!50003 SET character_set_client  = @saved_cs_client */ ;\nCREATE PROCEDURE `zähle`() DO 1;\n"))
+	require.NoError(t, err)
+
+	assert.Equal(t, []Object{
+		{Routine, TableName{"zürich", "zähle"}, ""}, {Trigger, TableName{"zürich", "löschung"}, "maße"}, {View, TableName{"zürich", "männer"}, ""},
+	}, x.Objects)
+	require.Len(t, x.Definitions, 3, "the view replaces its stand-in")
+	first := x.Definitions[0]
+	assert.Equal(t, []string{"löschung", "maße", trigger, "'latin1'"}, []string{first.Name.Table, first.Table, first.Create.Text, first.Create.Session.client})
+}

@@ -63,6 +63,8 @@ type syntax struct {
 	lacksEscapes bool // sql_mode has NO_BACKSLASH_ESCAPES
 	hasComments  bool
 	hasCRLF      bool // a program of Windows has converted its lines
+
+	switchedCharset string // of the client, while the dump has set it apart from SET NAMES
 }
 
 // newParser returns a parser that adds to a summary. splitter may be nil.
