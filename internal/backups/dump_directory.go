@@ -135,7 +135,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 			s.Completed = definition.Completed
 		}
 		s.Server = definition.Server
-		name := sqldump.TableName{Table: table}
+		name := sqldump.TableName{Table: definedTable(definition, table)}
 		if len(definition.DatabaseNames) > 0 {
 			s.DatabaseNames = definition.DatabaseNames
 			name.Database = s.DatabaseNames[0]
@@ -164,6 +164,15 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 	}
 	reader.Summarize(s)
 	return nil
+}
+
+// definedTable returns the table that a file creates, or else the name of the file. That name is encoded, and not always
+// reversibly: mariadb-dump 10.11.19 can encode each byte of a UTF-8 name as a letter of latin1 (measured).
+func definedTable(definition *sqldump.Summary, file string) string {
+	if tables := sortedTables(definition.Rows); len(tables) == 1 {
+		return tables[0].Table
+	}
+	return file
 }
 
 func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error {
