@@ -2,6 +2,7 @@ package cowsql_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -94,6 +95,12 @@ func TestComputedPatchNeedsNoSearchForTheCause(t *testing.T) {
 	c := judge(t, withFailedStart(host, "Failed to initialize global database: failed to ensure schema: Missing updates: 70 to 73"))
 	assert.Equal(t, "LWC092", c.Nodes[0].Status.Cause.Finding)
 	assert.Empty(t, c.StartFailures)
+}
+
+func TestAFailedBootstrapHasRemovedItsOwnCause(t *testing.T) {
+	c := judge(t, withFailedStart(standalone(t), "Failed to start cowsql server: raft_bootstrap(): "))
+	assert.Equal(t, "start", c.Plans[0].ID)
+	assert.False(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool { return x.Task() != "" }), allCommands(c.Plans[0]))
 }
 
 func TestCauseThatNeedsTheOperatorIsAnError(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
@@ -27,6 +28,14 @@ func checkFailedStart(g *state.Group, w *state.Member) (found check.Problems) {
 		}
 		isExplained := len(rows) > 0 || !m.Load.Starts() || m.Problems.Has(NeedsRewrite) || HasBrokenSettings(m)
 		if isExplained || !m.IsStarted() || !m.IsInPlace() {
+			continue
+		}
+
+		// A start without metadata writes it before it fails in this way (cowsql/raft src/uv.c uvBootstrap). The next one does not bootstrap.
+		if strings.Contains(last.Error, "raft_bootstrap()") && !m.Load.Bootstraps {
+			p := failedStartProblem(m, "LWC093", "Its last start found no metadata. It has written that file, so the next one does not fail in this way.")
+			p.Lead = fmt.Sprintf("The last start of %s failed because it had no metadata %s, which it has now.", m.Name(), quotedError(m))
+			found = append(found, p)
 			continue
 		}
 
