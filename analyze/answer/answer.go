@@ -290,7 +290,7 @@ func (r *rerun) askToChoose(a *draft, c *analyze.Cluster, ways []analyze.Plan) {
 		a.Loses = unstated("the loss depends on the option")
 	}
 	base := ways[0].Base
-	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" {
+	if i := slices.IndexFunc(ways, func(p analyze.Plan) bool { return p.Base != base && p.Base != "" }); i > 0 && base != "" && !areOptions(ways) {
 		questions := lists.Map(ways, func(p analyze.Plan) string { return p.AskFirst })
 		a.headline.question = cmp.Or(append(questions, whichUsed(c.Parted))...)
 		a.headline.mention(a.headline.question)

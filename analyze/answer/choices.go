@@ -83,8 +83,11 @@ func isUncounted(c *analyze.Cluster, p *analyze.Plan) bool {
 	return hasKnownLoss(c, p) && !slices.ContainsFunc(p.Loses, saysMore)
 }
 
-// areOptions reports whether all plans continue from the same node, so that only numbers can tell them apart.
+// areOptions reports whether the plans are no sides of a fork: all continue from the same node, or one crosses a gap in the history that all share.
 func areOptions(plans []analyze.Plan) bool {
+	if slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Origin != nil && p.Origin.HasGaps }) {
+		return true
+	}
 	return plans[0].Base != "" && !slices.ContainsFunc(plans, func(p analyze.Plan) bool { return p.Base != plans[0].Base })
 }
 
