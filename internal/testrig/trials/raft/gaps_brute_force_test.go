@@ -32,8 +32,7 @@ const pageSize = 4096
 type pageSet map[uint64][]byte
 
 // bestByBruteForce lays each sequence of consecutive segments on each base, and returns the least loss of a usable result.
-func bestByBruteForce(t *testing.T, dir, query string, acknowledged ledger) int {
-	bases, segments := readBasesAndSegments(t, dir)
+func bestByBruteForce(t *testing.T, bases, segments []pageSet, query string, acknowledged ledger) int {
 	file := filepath.Join(t.TempDir(), "state.db")
 	least, isTried := len(acknowledged), map[uint32]bool{}
 	for _, base := range bases {
@@ -80,14 +79,19 @@ func flatten(layers []pageSet) (image []byte) {
 var segmentName = regexp.MustCompile(`(\d{16}-\d{16}|open-\d+)$`)
 
 // readBasesAndSegments returns the segments in the order of their names, the quarantined ones included.
-func readBasesAndSegments(t *testing.T, dir string) (bases, segments []pageSet) {
+// With onlyLatest, it returns the newest snapshot and the segments with later entries.
+func readBasesAndSegments(t *testing.T, dir string, onlyLatest bool) (bases, segments []pageSet) {
 	entries, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	slices.SortStableFunc(entries, func(a, b os.DirEntry) int {
 		return cmp.Compare(segmentName.FindString(a.Name()), segmentName.FindString(b.Name()))
 	})
 
-	bases = []pageSet{{}}
+	if onlyLatest {
+		entries = afterNewestSnapshot(entries)
+	} else {
+		bases = []pageSet{{}}
+	}
 	for _, e := range entries {
 		data, err := os.ReadFile(filepath.Join(dir, e.Name()))
 		require.NoError(t, err)
@@ -104,6 +108,15 @@ func readBasesAndSegments(t *testing.T, dir string) (bases, segments []pageSet) 
 		}
 	}
 	return bases, segments
+}
+
+func afterNewestSnapshot(entries []os.DirEntry) []os.DirEntry {
+	indexOf := func(e os.DirEntry) uint64 { return cowsql.ParseName(e.Name()).Index }
+	newest := indexOf(slices.MaxFunc(entries, func(a, b os.DirEntry) int { return cmp.Compare(indexOf(a), indexOf(b)) }))
+	return slices.DeleteFunc(entries, func(e os.DirEntry) bool {
+		last := max(cowsql.ParseName(e.Name()).Last, indexOf(e))
+		return last > 0 && last < newest
+	})
 }
 
 func pagesOfDatabase(main, wal []byte) pageSet {

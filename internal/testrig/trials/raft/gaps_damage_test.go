@@ -19,7 +19,7 @@ import (
 )
 
 func (g *gapTrial) inRaftDir(name string) string {
-	return filepath.Join(g.server.home(), g.server.raftDir(), name)
+	return filepath.Join(g.server.home(), g.member, name)
 }
 
 // namesOf returns the files of one kind, oldest first.
@@ -35,6 +35,11 @@ func (g *gapTrial) namesOf(kind cowsql.FileKind) (names []cowsql.Name) {
 	return lists.Where(names, func(n cowsql.Name) bool { return n.Kind == kind })
 }
 
+func (g *gapTrial) entriesAfterSnapshot() int {
+	snapshots, closed := g.namesOf(cowsql.KindSnapshotData), g.namesOf(cowsql.KindClosed)
+	return int(closed[len(closed)-1].Last) - int(snapshots[len(snapshots)-1].Index)
+}
+
 // damage removes entries or snapshots, and sometimes the last db.bin. It returns what it did.
 func (g *gapTrial) damage() string {
 	snapshots, closed := g.namesOf(cowsql.KindSnapshotData), g.namesOf(cowsql.KindClosed)
@@ -43,6 +48,10 @@ func (g *gapTrial) damage() string {
 	length := min(uint64(math.Round(math.Pow(300, g.random.Float64()))), last-newest) // short gaps are as likely as long ones
 
 	kind := pick(g.random, "gap after the snapshot", "gap after the snapshot", "gap in the log", "gap in the log", "no snapshot", "no snapshot, and a gap")
+	if (g.isCluster() || g.isLarge()) && strings.HasPrefix(kind, "no snapshot") { // the others have it, or nothing can replace it
+		kind = "gap in the log"
+	}
+
 	g.totals["damage: "+kind]++
 	story := kind
 	g.gapLength = length
@@ -57,13 +66,24 @@ func (g *gapTrial) damage() string {
 
 	switch first := newest + 1 + g.random.Uint64N(last-newest-length+1); kind {
 	case "gap after the snapshot":
-		g.removeEntries(1, newest+length)
+		g.removeFromMembers(1, newest+length)
 		story += fmt.Sprintf(" of %d", length)
 	case "gap in the log", "no snapshot, and a gap":
-		g.removeEntries(first, first+length-1)
+		g.removeFromMembers(first, first+length-1)
 		story += fmt.Sprintf(" of %d from %d", length, first)
 	}
 	return story + g.ageDump()
+}
+
+// removeFromMembers spares the member that has stopped early. In half of the cases, the gap of the second one begins and ends later.
+func (g *gapTrial) removeFromMembers(first, last uint64) {
+	g.removeEntries(first, last)
+	if members := g.server.raftDirs(); g.isCluster() {
+		shift := pick(g.random, 0, g.random.Uint64N(5))
+		g.member = members[1]
+		g.removeEntries(first+shift*min(first-1, 1), last+shift)
+		g.member = members[0]
+	}
 }
 
 // removeEntries cuts the batches with the entries from first to last out of the closed segments.
@@ -101,7 +121,7 @@ func (g *gapTrial) ageDump() string {
 	for _, name := range []string{"db.bin", "db.bin-wal"} {
 		switch age {
 		case "old":
-			g.replace(g.inRaftDir(name), filepath.Join(g.path("earlier"), g.server.raftDir(), name))
+			g.replace(g.inRaftDir(name), filepath.Join(g.path("earlier"), g.member, name))
 		case "absent":
 			require.NoError(g, os.Remove(g.inRaftDir(name)))
 		}

@@ -34,9 +34,10 @@ var incusKinds = map[byte]incusKind{
 	'j': {"/1.0/projects", "projects", "project", nil},
 }
 
-func (s incusServer) home() string  { return filepath.Clean(s.first.Path(s.cluster.DatabaseDir())) }
-func (incusServer) raftDir() string { return "global" }
-func (incusServer) kinds() string   { return "iiivvpppaanj" }
+func (s incusServer) home() string     { return filepath.Clean(s.first.Path(s.cluster.DatabaseDir())) }
+func (incusServer) stopOne()           {}
+func (incusServer) raftDirs() []string { return []string{"global"} }
+func (incusServer) kinds() string      { return "iiivvpppaanj" }
 
 // query gives each instance's snapshot a key too. An object whose settings are of another write than its description is torn.
 func (incusServer) query() string {

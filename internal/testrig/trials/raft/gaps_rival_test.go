@@ -16,22 +16,28 @@ import (
 
 // The repair in this file is what an operator can do with SQLite alone. It reads rows through SQL, and knows nothing of the ages of pages.
 
-// lostByRowRepair copies what SQLite can read of all pages into the last state that passes its check, on each base. It returns the least loss.
-func lostByRowRepair(t *testing.T, dir, query string, acknowledged ledger) int {
-	bases, segments := readBasesAndSegments(t, dir)
+// lostByRowRepair copies what SQLite can read of all pages into the last state that passes its check, on each base and from each of the first
+// segments on. It returns the least loss.
+func lostByRowRepair(t *testing.T, bases, segments []pageSet, starts int, query string, acknowledged ledger) int {
 	good, mixed := filepath.Join(t.TempDir(), "good.db"), filepath.Join(t.TempDir(), "mixed.db")
 	write := func(file string, layers ...pageSet) { require.NoError(t, os.WriteFile(file, flatten(layers), 0o600)) }
 
 	least := len(acknowledged)
 	for _, base := range bases {
-		for start := range len(segments) + 1 {
+		for start := range starts {
 			end := start
 			for ; end <= len(segments); end++ {
 				if write(good, append([]pageSet{base}, segments[start:end]...)...); !passesCheck(good) {
 					break
 				}
 			}
-			if end == start || end > len(segments) { // no state is intact, or all are
+			if end == start { // no state is intact
+				continue
+			}
+			if end > len(segments) { // all are
+				if values, err := readValues(good, query); err == nil {
+					least = min(least, acknowledged.lostIn(values))
+				}
 				continue
 			}
 
@@ -57,6 +63,10 @@ func repairByRows(good, mixed, query string) (map[string]string, error) {
 		return nil, err
 	}
 	defer into.Close()
+	into.SetMaxOpenConns(1)
+	if _, err := into.Exec("BEGIN"); err != nil {
+		return nil, err
+	}
 	from, err := sql.Open("sqlite", mixed)
 	if err != nil {
 		return nil, err

@@ -25,12 +25,17 @@ type demoServer struct {
 	client  *http.Client // keeps its connection
 }
 
-func (s demoServer) home() string  { return filepath.Join(s.dir, "data", s.address) }
-func (demoServer) kinds() string   { return "k" }
-func (demoServer) saveStorage()    {}
-func (demoServer) resetStorage()   {}
-func (demoServer) raftDir() string { return "." }
-func (demoServer) query() string   { return "SELECT key, value FROM model" }
+func newDemoServer(d *demo) demoServer {
+	return demoServer{d, d.freeAddresses(1)[0], &http.Client{Transport: &http.Transport{}}}
+}
+
+func (s demoServer) home() string     { return filepath.Join(s.dir, "data", s.address) }
+func (demoServer) kinds() string      { return "k" }
+func (demoServer) saveStorage()       {}
+func (demoServer) resetStorage()      {}
+func (demoServer) stopOne()           {}
+func (demoServer) raftDirs() []string { return []string{"."} }
+func (demoServer) query() string      { return "SELECT key, value FROM model" }
 
 func (s demoServer) start() (log string, isUp bool) {
 	output, err := os.Create(filepath.Join(s.dir, "demo.log"))

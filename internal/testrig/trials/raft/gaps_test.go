@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,8 +27,9 @@ import (
 )
 
 var (
-	gapCount = flag.Int("gaps", 0, "number of damages to the log of one Incus server, and of one demo application")
-	released = flag.String("released", "", "with -gaps: earlier releases, separated by commas, that must never keep more")
+	gapCount      = flag.Int("gaps", 0, "number of damages to the log, in each trial of gaps")
+	datastoreSize = flag.Int("datastore", 200, "with -gaps: MiB of the Kubernetes datastore")
+	released      = flag.String("released", "", "with -gaps: earlier releases, separated by commas, that must never keep more")
 )
 
 // damagesOfOneCrash is how many damages are drawn before the server writes and crashes again.
@@ -48,15 +48,16 @@ func (l ledger) lostIn(values map[string]string) (lost int) {
 	return lost
 }
 
-// A singleServer is a real server that the trial writes to, damages and repairs.
-type singleServer interface {
-	home() string    // the directory that is analyzed
-	raftDir() string // relative to it
-	query() string   // returns the keys and their values
-	kinds() string   // the first letters of keys
+// A gapServer is a real server or cluster that the trial writes to, damages and repairs.
+type gapServer interface {
+	home() string       // the directory that is analyzed
+	raftDirs() []string // relative to it, one for each member
+	query() string      // returns the keys and their values
+	kinds() string      // the first letters of keys
 
 	start() (log string, isUp bool)
 	stop()
+	stopOne() // the last member, if there are several
 	kill()
 	saveStorage() // what lies outside the database
 	resetStorage()
@@ -68,11 +69,12 @@ type singleServer interface {
 type gapTrial struct {
 	*testing.T
 	*series
-	server  singleServer
+	server  gapServer
 	random  *rand.Rand
 	scratch string
 	ledger  ledger
 	keys    []string
+	member  string // the directory that is being damaged
 
 	gapLength uint64 // of the last damage; 0 if that has removed the snapshots
 }
@@ -81,31 +83,57 @@ func TestGapsInIncus(t *testing.T) {
 	if *gapCount == 0 {
 		t.Skip("this trial runs only with -gaps")
 	}
-	runSites(t, 1, func(uint64) int { return 1 }, func(s *site) {
-		(&gapTrial{T: s.T, series: s.series, server: incusServer{s}, random: s.random, scratch: s.scratch}).run()
+
+	// The lists of Incus take quadratic time, so each server has few damages and stays small.
+	const damagesOfOneServer = 2 * damagesOfOneCrash
+	runSites(t, (*gapCount-1)/damagesOfOneServer+1, func(uint64) int { return 1 }, func(s *site) {
+		count := min(damagesOfOneServer, *gapCount-damagesOfOneServer*int(s.seed-*firstSeed))
+		(&gapTrial{T: s.T, series: s.series, server: incusServer{s}, random: s.random, scratch: s.scratch}).run(count)
 	})
 }
 
 func TestGapsInDemo(t *testing.T) {
+	runOnDemo(t, func(s demoServer) gapServer { return s })
+}
+
+func TestGapsInDatastore(t *testing.T) {
+	runOnDemo(t, func(s demoServer) gapServer { return datastoreServer{s, new(int)} })
+}
+
+func TestGapsInCluster(t *testing.T) {
+	runOnDemo(t, func(s demoServer) gapServer { return demoCluster{s, s.freeAddresses(3)} })
+}
+
+func runOnDemo(t *testing.T, serverOf func(demoServer) gapServer) {
 	if *gapCount == 0 {
 		t.Skip("this trial runs only with -gaps")
 	}
 	all := newSeries(t)
 	d := newDemo(t, all.program)
-	server := demoServer{d, d.freeAddresses(1)[0], &http.Client{Transport: &http.Transport{}}}
-	(&gapTrial{T: t, series: all, server: server, random: rand.New(rand.NewPCG(*firstSeed, 3)), scratch: d.dir}).run()
+	server := serverOf(newDemoServer(d))
+	(&gapTrial{T: t, series: all, server: server, random: rand.New(rand.NewPCG(*firstSeed, 3)), scratch: d.dir}).run(*gapCount)
 	t.Logf("totals:\n%s", all.summary())
 }
 
-func (g *gapTrial) run() {
-	g.ledger = ledger{}
+func (g *gapTrial) isCluster() bool { return len(g.server.raftDirs()) > 1 }
+
+func (g *gapTrial) isLarge() bool {
+	_, isDatastore := g.server.(datastoreServer)
+	return isDatastore
+}
+
+func (g *gapTrial) run(count int) {
+	g.ledger, g.member = ledger{}, g.server.raftDirs()[0]
 	g.mustStart()
+	if datastore, ok := g.server.(datastoreServer); ok {
+		g.ledger = datastore.fill(*datastoreSize << 20)
+		g.keys = slices.Sorted(maps.Keys(g.ledger))
+	}
 	for len(g.namesOf(cowsql.KindSnapshotData)) == 0 {
 		g.write(50)
 	}
 
-	var outcomes []gapOutcome
-	for i := 0; i < *gapCount && g.hasTime(); i++ {
+	for i := 0; i < count && g.hasTime(); i++ {
 		if i%damagesOfOneCrash == 0 {
 			g.writeAndCrash(i > 0)
 		}
@@ -113,11 +141,6 @@ func (g *gapTrial) run() {
 		o := gapOutcome{story: fmt.Sprintf("%d: %s; %s", i, g.damage(), g.afterwards()), dir: g.path(fmt.Sprint(i, "/server")), ledger: maps.Clone(g.ledger)}
 		g.replace(o.dir, g.server.home())
 		g.recoverServer(&o)
-		outcomes = append(outcomes, o)
-	}
-
-	g.Log("the server has stopped; the rest only reads files")
-	for i, o := range outcomes {
 		if !g.compare(o) || !o.holds {
 			postmortem.Keep(g.T, filepath.Dir(o.dir), *keep, fmt.Sprint(strings.ReplaceAll(g.Name(), "/", "-"), "-", i))
 		}
@@ -185,13 +208,26 @@ func (g *gapTrial) writeAndCrash(isDown bool) {
 	g.write(40 + g.random.IntN(100))
 	g.server.stop()
 
-	for range 1 + g.random.IntN(2) {
+	// A damage needs closed segments after the newest snapshot.
+	for lives := 1 + g.random.IntN(2); lives > 0 || g.entriesAfterSnapshot() < 30; lives-- {
 		g.mustStart()
 		g.write(10 + g.random.IntN(40))
+		if lives <= 1 && g.isCluster() {
+			g.writeWithoutLastMember()
+		}
 		g.server.kill()
 	}
 	g.replace(g.path("crashed"), g.server.home())
 	g.server.saveStorage()
+}
+
+// writeWithoutLastMember fills more than one segment of 8 MiB, so that the last member lacks a closed one.
+func (g *gapTrial) writeWithoutLastMember() {
+	g.server.stopOne()
+	for closed := len(g.namesOf(cowsql.KindClosed)); len(g.namesOf(cowsql.KindClosed)) == closed; {
+		g.write(20)
+	}
+	g.write(10 + g.random.IntN(40))
 }
 
 // rejectedSegment finds the file in the messages of a start that meets a gap.
@@ -200,6 +236,10 @@ var rejectedSegment = regexp.MustCompile(`closed segment (\d{16}-\d{16})(?: is p
 // afterwards does what an owner does before asking for help.
 func (g *gapTrial) afterwards() string {
 	attempt := pick(g.random, "nothing", "a start", "the guide's deletion")
+	if g.isCluster() && attempt == "the guide's deletion" { // it is written for one server
+		attempt = "nothing"
+	}
+
 	g.totals["afterwards: "+attempt]++
 	switch attempt {
 	case "a start":
@@ -222,15 +262,18 @@ func (g *gapTrial) followGuide() {
 			return
 		}
 		g.server.kill()
-		require.NoError(g, os.Remove(filepath.Join(g.server.home(), g.server.raftDir(), rejected[len(rejected)-1][1])))
+		require.NoError(g, os.Remove(g.inRaftDir(rejected[len(rejected)-1][1])))
 	}
 }
 
 func (g *gapTrial) gradeGuide(isUp bool) {
+	g.totals["guide: keys"] += len(g.ledger)
 	if isUp {
 		if values, err := g.server.values(g.ledger); err == nil {
 			g.totals["guide: serves"]++
 			g.totals["guide: writes lost where it serves"] += g.ledger.lostIn(values)
+			g.totals["guide: loses nothing"] += 1 - min(g.ledger.lostIn(values), 1)
+			g.totals["guide: keys kept"] += len(g.ledger) - g.ledger.lostIn(values)
 			return
 		}
 	}
@@ -262,11 +305,19 @@ func (g *gapTrial) recoverServer(o *gapOutcome) {
 
 // compare reports whether neither the brute-force search, nor the repair by rows, nor an earlier release keeps more.
 func (g *gapTrial) compare(o gapOutcome) bool {
-	best := bestByBruteForce(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger)
+	best, byRows := len(o.ledger), len(o.ledger)
+	for _, member := range g.server.raftDirs() {
+		bases, segments := readBasesAndSegments(g.T, filepath.Join(o.dir, member), g.isLarge())
+		starts := 1
+		if !g.isLarge() { // both take minutes for all sequences of a large database
+			best, starts = min(best, bestByBruteForce(g.T, bases, segments, g.server.query(), o.ledger)), len(segments)+1
+		}
+		byRows = min(byRows, lostByRowRepair(g.T, bases, segments, starts, g.server.query(), o.ledger))
+	}
+
 	holds := assert.LessOrEqual(g, o.lost, best, "%s: the brute-force search keeps more", o.story)
 	g.totals["brute force: writes lost"] += best
 
-	byRows := lostByRowRepair(g.T, filepath.Join(o.dir, g.server.raftDir()), g.server.query(), o.ledger)
 	g.totals["repair by rows: gives a result"] += min(len(o.ledger)-byRows, 1)
 	byRows = min(byRows, best) // an intact state needs no repair
 	holds = assert.LessOrEqual(g, o.lost, byRows, "%s: the repair by rows keeps more", o.story) && holds
@@ -275,7 +326,7 @@ func (g *gapTrial) compare(o gapOutcome) bool {
 
 	for program := range strings.FieldsFuncSeq(*released, func(r rune) bool { return r == ',' }) {
 		earlier, repaired := g.repair(program, o.dir)
-		lost := g.lostInCopy(repaired, o.ledger)
+		lost := g.lostInCopies(repaired, o.ledger)
 		g.Logf("%s: lost %d, brute force %d, by rows %d, %s %d", o.story, o.lost, best, byRows, filepath.Base(program), lost)
 		holds = assert.LessOrEqual(g, o.lost, lost, "%s: %s keeps more", o.story, program) && holds
 		g.count(filepath.Base(program), earlier, repaired, lost)
@@ -324,15 +375,21 @@ func (g *gapTrial) repair(program, in string) (c analyze.Cluster, repaired strin
 		g.Logf("%s repair: %v\n%s", program, err, text)
 		return c, ""
 	}
-	metadata, err := filepath.Glob(filepath.Join(out, "*", g.server.raftDir(), "metadata*"))
+	if g.isCluster() { // each directory has the name of its input
+		return c, out
+	}
+
+	metadata, err := filepath.Glob(filepath.Join(out, "*", g.member, "metadata*"))
 	require.NoError(g, err)
 	require.NotEmpty(g, metadata)
-	return c, strings.TrimSuffix(filepath.Dir(metadata[0]), strings.TrimSuffix("/"+g.server.raftDir(), "/."))
+	return c, strings.TrimSuffix(filepath.Dir(metadata[0]), strings.TrimSuffix("/"+g.member, "/."))
 }
 
 // serve starts the real server on a directory, which then has to be read, take writes, and be read again after a restart.
 func (g *gapTrial) serve(dir, story string) (lost int, isServed bool) {
-	g.replace(filepath.Join(g.server.home(), g.server.raftDir()), filepath.Join(dir, g.server.raftDir()))
+	for _, member := range g.server.raftDirs() {
+		g.replace(filepath.Join(g.server.home(), member), filepath.Join(dir, member))
+	}
 	defer g.server.kill()
 
 	expected := maps.Clone(g.ledger)
@@ -375,6 +432,14 @@ func (g *gapTrial) use(values map[string]string, expected ledger) error {
 		}
 	}
 	return nil
+}
+
+// lostInCopies returns the least loss among the repaired directories of the members.
+func (g *gapTrial) lostInCopies(dir string, acknowledged ledger) int {
+	if !g.isCluster() || dir == "" {
+		return g.lostInCopy(dir, acknowledged)
+	}
+	return slices.Min(lists.Map(g.server.raftDirs(), func(member string) int { return g.lostInCopy(filepath.Join(dir, member), acknowledged) }))
 }
 
 // lostInCopy counts the loss in the directory of an earlier release without a server. A malformed database loses all.
