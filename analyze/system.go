@@ -10,6 +10,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/health"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 	"github.com/lastwrite/lastwrite/parse/text/listing"
 )
@@ -86,6 +87,9 @@ type Options struct {
 	// PageBudget lets a run that is not Deep check the tables of stopped Galera nodes.
 	PageBudget PageBudget
 
+	// TempFile lets the analysis work on databases that are larger than the memory.
+	TempFile parse.TempFiles
+
 	// Database is to replace the database of a cowsql or dqlite cluster; nil for none.
 	Database *DatabaseFile
 
@@ -101,8 +105,9 @@ type Options struct {
 
 // A DatabaseFile is an SQLite file that the operator provides, or a directory of such files.
 type DatabaseFile struct {
-	Name      string // as the report calls it
-	Main, WAL []byte // WAL is nil if there is none
+	Name string // as the report calls it
+	Main *io.SectionReader
+	WAL  []byte // nil if there is none
 
 	Files map[string]*DatabaseFile // of a directory, by the names of their databases; otherwise nil
 }

@@ -136,6 +136,8 @@ func sources(s *analyze.Step) []string {
 // partSource names where a part of a file comes from.
 func partSource(p *analyze.Part) string {
 	switch {
+	case p.Large != nil:
+		return fmt.Sprintf("a database of %d bytes", p.Large.Size)
 	case p.Node == "":
 		return literal(p.Data)
 	case p.Length >= 0:

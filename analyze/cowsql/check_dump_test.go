@@ -98,13 +98,17 @@ func TestNewerDump(t *testing.T) {
 	}
 }
 
+func databaseFile(name string, main []byte) *analyze.DatabaseFile {
+	return &analyze.DatabaseFile{Name: name, Main: io.NewSectionReader(bytes.NewReader(main), 0, int64(len(main)))}
+}
+
 func TestOperatorProvidesTheDatabase(t *testing.T) {
 	files := standalone(t)
 	image, err := sqlite.Checkpointed(files[globalDir+"db.bin"].Data, files[globalDir+"db.bin-wal"].Data)
 	require.NoError(t, err)
 	in := analyzetest.Nodes{"server1": files}
 	plan := func(main []byte) analyze.Plan {
-		return in.Run(t, systems.All(), analyze.Options{Database: &analyze.DatabaseFile{Name: "edited.db", Main: main}})[0].Plans[0]
+		return in.Run(t, systems.All(), analyze.Options{Database: databaseFile("edited.db", main)})[0].Plans[0]
 	}
 	p := plan(executed(t, image, "INSERT INTO profiles (id, name, description, project_id) VALUES (9000, 'added', '', 1)"))
 	assert.Equal(t, "Restore the database from edited.db, then start the node", p.Title)

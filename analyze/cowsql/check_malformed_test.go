@@ -91,7 +91,7 @@ func TestHigherIDsOfAnotherHistory(t *testing.T) {
 	t.Parallel()
 	files, _, later := stoppedServer(t)
 	in := analyzetest.Nodes{"n": files}
-	p := in.Run(t, systems.All(), analyze.Options{Database: &analyze.DatabaseFile{Name: "later.db", Main: later}})[0].Plans[0]
+	p := in.Run(t, systems.All(), analyze.Options{Database: databaseFile("later.db", later)})[0].Plans[0]
 	p.Steps = slices.DeleteFunc(p.Steps, func(s analyze.Step) bool { return s.Op == analyze.SQL })
 	former := analyzetest.CarryOut(t, p, in)["n"]
 

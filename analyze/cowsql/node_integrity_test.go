@@ -150,7 +150,7 @@ func TestRebuildIsRecognized(t *testing.T) {
 	} {
 		in, o := analyzetest.Nodes{"n": tt.before}, analyze.Options{}
 		if tt.database != nil {
-			o.Database = &analyze.DatabaseFile{Name: "other.db", Main: tt.database}
+			o.Database = databaseFile("other.db", tt.database)
 		}
 		p := in.Run(t, systems.All(), o)[0].Plans[0]
 		p.Steps = slices.DeleteFunc(p.Steps, func(s analyze.Step) bool { return s.Op == analyze.SQL })

@@ -171,6 +171,9 @@ func (w *writer) create(name string, fill func(*os.File) error) error {
 }
 
 func (w *writer) part(ctx context.Context, f *os.File, p analyze.Part) error {
+	if p.Large != nil {
+		return p.Large.Write(f)
+	}
 	if p.Node == "" {
 		_, err := f.Write(p.Data)
 		return err

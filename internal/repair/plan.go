@@ -4,6 +4,7 @@
 package repair
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -95,12 +96,58 @@ func IsPlan(r io.Reader) bool {
 	return json.NewDecoder(plain.Decoded(r)).Decode(&head) == nil && strings.HasPrefix(head.Schema, "lastwrite.plan/")
 }
 
+// maxLargeData is how much of databases a plan file can have. It is written and read in memory.
+const maxLargeData = 1 << 30
+
 // Write writes the plan file.
 func (f *File) Write(w io.Writer) error {
+	if err := f.makeLargeData(); err != nil {
+		return err
+	}
+
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
 	return e.Encode(f)
+}
+
+// AsCarriedOut returns the plan for the output of its repair. A large part there names the file that it has become, and is no second copy.
+func (f *File) AsCarriedOut() *File {
+	out := *f
+	out.Plan.Steps = slices.Clone(f.Plan.Steps)
+	for i, s := range out.Plan.Steps {
+		if slices.ContainsFunc(s.Parts, func(p analyze.Part) bool { return p.Large != nil }) {
+			out.Plan.Steps[i].Parts = []analyze.Part{{Node: s.Node, File: s.File, Length: -1}}
+		}
+	}
+	return &out
+}
+
+// makeLargeData gives the large parts their Data.
+func (f *File) makeLargeData() error {
+	made := map[*analyze.LargeData][]byte{} // all members get the same database
+	var size int64
+	for _, s := range f.Plan.Steps {
+		for i, p := range s.Parts {
+			if p.Large == nil {
+				continue
+			}
+			if size += p.Large.Size; size > maxLargeData {
+				return fmt.Errorf("a plan file cannot have more than %s of databases; run lastwrite repair with the same directories and flags instead",
+					prose.Size(maxLargeData))
+			}
+
+			if made[p.Large] == nil {
+				var data bytes.Buffer
+				if err := p.Large.Write(&data); err != nil {
+					return err
+				}
+				made[p.Large] = data.Bytes()
+			}
+			s.Parts[i].Data = made[p.Large]
+		}
+	}
+	return nil
 }
 
 // validate refuses steps that reach out of the output or the input.
@@ -192,5 +239,5 @@ func New(tool string, c analyze.Cluster, p analyze.Plan, identify func(node, fil
 
 // lacksData reports whether a step writes literal bytes that the analysis did not have.
 func lacksData(s analyze.Step) bool {
-	return s.Op == analyze.Write && len(s.Parts) == 1 && s.Parts[0].Data == nil
+	return s.Op == analyze.Write && len(s.Parts) == 1 && s.Parts[0].IsPlaceholder()
 }

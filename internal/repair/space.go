@@ -40,6 +40,10 @@ func (w *writer) checkSpace(steps []analyze.Step, free uint64) (err error) {
 
 // sizeOf returns the space that a part takes. One that cannot be read takes none: its step reports why.
 func (w *writer) sizeOf(p analyze.Part, probe *os.File) int64 {
+	if p.Large != nil {
+		return p.Large.Size
+	}
+
 	node, ok := w.in[p.Node]
 	if !ok {
 		return int64(len(p.Data))

@@ -4,6 +4,7 @@
 package script
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/base64"
 	"fmt"
@@ -125,9 +126,11 @@ func Write(w io.Writer, r *Recovery) error {
 	r.comparedTables(&b, members)
 
 	b.WriteString("\n" + engine)
-	r.repaired(&b, sites)
-	_, err := w.Write(b.Bytes())
-	return err
+
+	out := bufio.NewWriter(w)
+	_, _ = b.WriteTo(out) // Flush has the error
+	r.repaired(out, sites)
+	return out.Flush()
 }
 
 // galeraDefaults are the settings that only some plans of that family write.
@@ -188,7 +191,7 @@ func (r *Recovery) incident() *analyze.Incident {
 }
 
 // repaired writes the archives after the last command, where no shell reads them.
-func (r *Recovery) repaired(b *bytes.Buffer, sites []analyze.Site) {
+func (r *Recovery) repaired(b io.Writer, sites []analyze.Site) {
 	const width = 57 // bytes in a line of 76 characters
 	for i, s := range sites {
 		data := r.Repaired[s.Node]
@@ -197,7 +200,7 @@ func (r *Recovery) repaired(b *bytes.Buffer, sites []analyze.Site) {
 		}
 		fmt.Fprintf(b, "#repaired %d\n", i+1)
 		for line := range slices.Chunk(data, width) {
-			b.WriteString("#" + base64.StdEncoding.EncodeToString(line) + "\n")
+			fmt.Fprintf(b, "#%s\n", base64.StdEncoding.EncodeToString(line))
 		}
 		fmt.Fprintf(b, "#end %d\n", i+1)
 	}

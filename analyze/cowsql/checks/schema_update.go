@@ -143,7 +143,7 @@ func (db globalTables) changesOnly(statement, table string) bool {
 // parts of it, such as its configuration, which the daemon cannot reach. An instance without its
 // project is no such part.
 func (db globalTables) orphanedRows() (found []rejectedRows) {
-	for _, v := range sqlite.ForeignKeyViolations(db.image) {
+	for _, v := range sqlite.ForeignKeyViolations(sqlite.ImageOf(db.image)) {
 		if _, ok := db.tables[v.Table]; !ok {
 			continue
 		}

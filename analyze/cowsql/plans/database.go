@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"github.com/lastwrite/lastwrite/analyze/audit"
+	"io"
 	"io/fs"
-	"slices"
-
-	"github.com/pierrec/lz4/v4"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
@@ -18,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
@@ -41,7 +40,7 @@ func draftFromDatabase(g *state.Group, id string, w *state.Member, f *analyze.Da
 			return plan.Draft{}, fmt.Errorf("it has no SQLite file named %s", name)
 		}
 
-		image, err := sqlite.Checkpointed(file.Main, file.WAL)
+		image, err := readChecked(file, g.Options.TempFile)
 		if err != nil {
 			return plan.Draft{}, fmt.Errorf("%s%w", prose.If(file != f, "%s: ", file.Name), err)
 		}
@@ -50,13 +49,25 @@ func draftFromDatabase(g *state.Group, id string, w *state.Member, f *analyze.Da
 	return draftFromIntact(g, id, w, f.Name, databases)
 }
 
+// readChecked returns a file with its WAL, if that is an intact database.
+func readChecked(f *analyze.DatabaseFile, temp parse.TempFiles) (*sqlite.Image, error) {
+	image, err := sqlite.ReadImage(io.NewSectionReader(f.Main, 0, f.Main.Size()), temp)
+	if err == nil {
+		err = image.ApplyWAL(f.WAL)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return image.Checked()
+}
+
 // draftFromIntact is draftFromDatabase for all databases of w, which have passed their checks.
 func draftFromIntact(g *state.Group, id string, w *state.Member, source string, databases []state.Database) (plan.Draft, error) {
-	data, err := encodeSnapshot(g, w, databases)
+	part, err := snapshotPart(g, w, databases)
 	if err != nil {
 		return plan.Draft{}, err
 	}
-	return draftFromSnapshot(g, id, w, source, analyze.Part{Data: data})
+	return draftFromSnapshot(g, id, w, source, part)
 }
 
 // draftFromSnapshot is draftFromDatabase for the data file of the snapshot.
@@ -94,48 +105,6 @@ func draftFromSnapshot(g *state.Group, id string, w *state.Member, source string
 		p.Nodes[i].Source = "it"
 	}
 	return p, nil
-}
-
-// encodeSnapshot returns the data file of a snapshot with the databases of w.
-func encodeSnapshot(g *state.Group, w *state.Member, databases []state.Database) ([]byte, error) {
-	parts := [][]byte{state.SnapshotHeader(len(databases))}
-	size := len(parts[0])
-	for _, d := range databases {
-		if err := checkForServer(w, d); err != nil {
-			return nil, err
-		}
-		header := state.DatabaseHeader(d.Name, int64(len(d.Image)), 0)
-		parts, size = append(parts, header, d.Image), size+len(header)+len(d.Image)
-	}
-	if im, _ := ondisk.ImplementationNamed(server(g, w)); !im.LZ4Only {
-		return slices.Concat(parts...), nil
-	}
-
-	var frame bytes.Buffer
-	z := lz4.NewWriter(&frame)
-	err := z.Apply(lz4.SizeOption(uint64(size)), lz4.BlockSizeOption(lz4.Block64Kb))
-	for _, part := range parts {
-		if err == nil {
-			_, err = z.Write(part)
-		}
-	}
-	err = errors.Join(err, z.Close())
-	return frame.Bytes(), err
-}
-
-// checkForServer says why the server of w cannot use an intact database.
-func checkForServer(w *state.Member, d state.Database) error {
-	if h, _ := sqlite.ReadHeader(d.Image, "", 0); h.PageSize != ondisk.ServerPage {
-		return fmt.Errorf("its pages have %d bytes, and the servers need %d", h.PageSize, ondisk.ServerPage)
-	}
-	if !w.IsIncusOrLXD() {
-		return nil
-	}
-
-	if tables, _ := sqlite.ReadTables(d.Name, d.Image, nil, "schema", "nodes"); len(tables["schema"]) == 0 || len(tables["nodes"]) == 0 {
-		return errors.New("it is not a global database: the schema and nodes tables must have rows")
-	}
-	return nil
 }
 
 // withDump puts the plan that restores a newer db.bin before the others. The operator
@@ -209,7 +178,8 @@ func draftFromDump(g *state.Group, w, m *state.Member) (plan.Draft, error) {
 	} else if err != nil {
 		return plan.Draft{}, err
 	}
-	return draftFromDatabase(g, "restore-dump", w, &analyze.DatabaseFile{Name: source, Main: main, WAL: wal})
+	file := &analyze.DatabaseFile{Name: source, Main: io.NewSectionReader(bytes.NewReader(main), 0, int64(len(main))), WAL: wal}
+	return draftFromDatabase(g, "restore-dump", w, file)
 }
 
 // draftWithoutData is draftFromDatabase for a bundle. repair.New refuses such a plan.

@@ -33,7 +33,7 @@ func warnOfMalformedStart(first *plan.Draft) {
 // admitUncheckedDatabase adds to the first draft that SQLite's check did not run on a member.
 func admitUncheckedDatabase(g *state.Group, drafts []plan.Draft) []plan.Draft {
 	for _, m := range g.Members {
-		if reason := m.UncheckedReason(); reason != "" && len(drafts) > 0 {
+		if reason := m.UncheckedReason(); reason != "" && len(drafts) > 0 && !drafts[0].EmbedsDatabase { // that one has passed the check
 			drafts[0].Title.Suffix += ". " + prose.Sentence(reason)
 			break
 		}

@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // PageDigests stand for the content of a node's databases at the end of its log. They let two nodes be compared
@@ -140,11 +140,10 @@ func ContentSum(checksums []uint32) (sum uint64) {
 	return sum
 }
 
-func (i *image) ContentSum() uint64 {
-	var checksums []uint32
-	for page := range slices.Chunk(*i, ondisk.ServerPage) {
-		checksums = append(checksums, cowsql.CRC(0, page))
-	}
+// ImageSum returns the ContentSum of a database.
+func ImageSum(image *sqlite.Image) uint64 {
+	checksums := make([]uint32, image.Pages())
+	_ = image.Writes(func(number uint64, page []byte) { checksums[number-1] = cowsql.CRC(0, page) }) // the image keeps its error
 	return ContentSum(checksums)
 }
 

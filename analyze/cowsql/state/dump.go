@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // A Dump is db.bin, the global database as Incus and LXD write it beside the log
@@ -237,9 +238,9 @@ func (m *Member) continueDump(log *ondisk.History, runs *overlay.Log, base *over
 }
 
 // hasDatabase reports whether the log gives these pages. Later entries have then rewritten all that missing ones wrote.
-func (m *Member) hasDatabase(pages image) bool {
+func (m *Member) hasDatabase(pages *sqlite.Image) bool {
 	own, _, err := m.Image(AtEnd)
-	return err == nil && own.ContentSum() == pages.ContentSum()
+	return err == nil && ImageSum(sqlite.ImageOf(own)) == ImageSum(pages)
 }
 
 // stateBefore returns the snapshot from which the dump is traced, or an empty state.

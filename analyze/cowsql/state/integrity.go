@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
@@ -50,6 +51,8 @@ func (m *Model) CheckIntegrity(ctx context.Context, isDeep bool) error {
 
 	switch err := r.checkDatabases(ctx, isDeep); {
 	case errors.Is(err, sqlite.ErrNoDatabase):
+	case errors.Is(err, parse.ErrTempFile): // the operator has asked for this check
+		return err
 	case errors.Is(err, sqlite.ErrMalformed):
 		m.Summary.Malformed = m.findIntactSources(ctx, r.Last, isDeep)
 	case errors.Is(err, sqlite.ErrTooLarge):
@@ -85,7 +88,7 @@ func (r replay) checkDatabases(ctx context.Context, isDeep bool) (worst error) {
 			return sqlite.ErrUnsupported
 		}
 
-		switch err := sqlite.CheckIntegrity(ctx, r.writes(name), maxSize); {
+		switch err := sqlite.CheckIntegrity(ctx, r.m.newImage(), r.writes(name), maxSize); {
 		case errors.Is(err, sqlite.ErrMalformed), ctx.Err() != nil:
 			return cmp.Or(ctx.Err(), err)
 		case !errors.Is(err, sqlite.ErrNoDatabase):

@@ -29,6 +29,10 @@ func (m *Model) InventoryOf(r replay, examine func(image)) (objects *appobjects.
 		return nil, false
 	}
 
+	if searched := r.searchedDatabases(); searched != nil && examine == nil {
+		return m.objectsIn(searched)
+	}
+
 	objects = appobjects.New()
 	isComplete = true
 	for _, name := range databases {
@@ -45,11 +49,53 @@ func (m *Model) InventoryOf(r replay, examine func(image)) (objects *appobjects.
 			err = objects.AddKubernetes(r.writes(name))
 			m.IsTooLargeToList = m.IsTooLargeToList || errors.Is(err, sqlite.ErrNoTable)
 		case err == nil:
-			err = m.addObjects(objects, Database{name, pages})
+			err = m.addObjects(objects, Database{name, sqlite.ImageOf(pages)})
 		}
 		isComplete = isComplete && err == nil
 	}
 	return objects, isComplete
+}
+
+// listedObjects are the results of objectsIn.
+type listedObjects struct {
+	*appobjects.Inventory
+	isComplete bool
+}
+
+// objectsIn lists the objects of all databases of a search, or a part of them with isComplete false. It reads each state once.
+func (m *Model) objectsIn(databases []Database) (objects *appobjects.Inventory, isComplete bool) {
+	var key [maxInventoried]*sqlite.Image
+	copy(key[:], lists.Map(databases, func(d Database) *sqlite.Image { return d.Image }))
+	if known, ok := m.searched.objects[key]; ok {
+		return known.Inventory, known.isComplete
+	}
+
+	objects, isComplete = appobjects.New(), true
+	for _, d := range databases {
+		isComplete = m.addObjects(objects, d) == nil && isComplete
+	}
+	if m.searched.objects == nil {
+		m.searched.objects = map[[maxInventoried]*sqlite.Image]listedObjects{}
+	}
+	m.searched.objects[key] = listedObjects{objects, isComplete}
+	return objects, isComplete
+}
+
+// searchedDatabases returns the result of a replay if a search has it as its proven state, and otherwise nil.
+func (r replay) searchedDatabases() []Database {
+	isOther := func(x result) bool {
+		o := x.bases[x.state.Base]
+		return o.holder != r.m || o.snapshot == nil || o.snapshot.File != r.base.File || x.endOf(x.state) != r.Last
+	}
+	for key, searches := range r.m.searched.searches {
+		if key.history != r.m.Log || r.base == nil || r.crossesGaps {
+			continue
+		}
+		if proven := resultsOf(searches, func(s *search) *overlay.State { return s.Proven }); proven != nil && !slices.ContainsFunc(proven, isOther) {
+			return databasesOf(proven)
+		}
+	}
+	return nil
 }
 
 func (m *Model) addObjects(objects *appobjects.Inventory, d Database) error {

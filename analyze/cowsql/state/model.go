@@ -37,6 +37,7 @@ type Model struct {
 	digests     *PageDigests    // see pageDigests
 	digestedLog *ondisk.History // that digests are of
 	searched    searchCache
+	tempFile    parse.TempFiles
 
 	AcceptedQuarantines []ondisk.Leftover // not among those of Log
 
@@ -51,7 +52,7 @@ var (
 )
 
 func newModel(d *ondisk.Directory, l *layout, dir string, o analyze.Options) *Model {
-	m := &Model{Directory: d, Layout: l}
+	m := &Model{Directory: d, Layout: l, tempFile: o.TempFile}
 	m.Default, m.Why = m.choose(o.Server, dir)
 	m.Default.MayBeLater = o.Server == ""
 	id, _ := l.Identity()

@@ -191,7 +191,7 @@ const MaxImage = 64 << 20
 type image []byte
 
 func (i *image) put(number uint64, content []byte) {
-	if number == 0 || number > sqlite.MaxSize/ondisk.ServerPage || len(content) != ondisk.ServerPage {
+	if number == 0 || number > MaxImage/ondisk.ServerPage || len(content) != ondisk.ServerPage {
 		return
 	}
 	if end := int(number) * ondisk.ServerPage; len(*i) < end {

@@ -66,11 +66,9 @@ func (r replay) baseSize(name string) uint64 {
 var errTooLarge = errors.New("the database is too large to be read in memory")
 
 // image returns a database in memory.
-func (r replay) image(name string) (image, error) { return r.imageUpTo(name, MaxImage) }
-
-// imageUpTo fails for a database that is larger than a size.
-func (r replay) imageUpTo(name string, most uint64) (out image, err error) {
-	if r.baseSize(name) > most {
+func (r replay) image(name string) (out image, err error) {
+	const mostPages = MaxImage / ondisk.ServerPage
+	if r.baseSize(name) > MaxImage {
 		return nil, errTooLarge
 	}
 
@@ -78,11 +76,11 @@ func (r replay) imageUpTo(name string, most uint64) (out image, err error) {
 	out = make(image, 0, r.baseSize(name))
 	isCut := false
 	err = r.writes(name)(func(number uint64, content []byte) {
-		if isCut = isCut || number > most/ondisk.ServerPage; number <= most/ondisk.ServerPage {
+		if isCut = isCut || number > mostPages; number <= mostPages {
 			out.put(number, content)
 		}
 	})
-	if header, _ := sqlite.ReadHeader(out, "", 0); isCut && uint64(header.Pages) > most/ondisk.ServerPage {
+	if header, _ := sqlite.ReadHeader(out, "", 0); isCut && uint64(header.Pages) > mostPages {
 		return nil, errTooLarge
 	}
 	if len(out) == 0 {
@@ -90,6 +88,9 @@ func (r replay) imageUpTo(name string, most uint64) (out image, err error) {
 	}
 	return out, err
 }
+
+// newImage returns a database without pages, which may grow beyond the memory.
+func (m *Model) newImage() *sqlite.Image { return sqlite.NewImage(ondisk.ServerPage, m.tempFile) }
 
 // writes returns the pages of a database in the order of writing, without keeping any.
 func (r replay) writes(name string) sqlite.Writes {
@@ -120,7 +121,7 @@ func (r replay) writes(name string) sqlite.Writes {
 func (r replay) putBase(name string, put func(uint64, []byte)) error {
 	if r.usesDump {
 		dumped, err := r.m.dumpImage()
-		return errors.Join(err, sqlite.WritesOf(dumped)(put))
+		return errors.Join(err, sqlite.ImageOf(dumped).Writes(put))
 	}
 	d := r.inBase(name)
 	if d == nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"math"
 	"path"
 	"slices"
 
@@ -78,7 +79,7 @@ func (m *Model) withQuarantined(quarantined []*ondisk.File, since uint64) *ondis
 }
 
 // readRuns returns the runs of a history that have entries after an index, with the pages of one database.
-// It leaves out the earliest ones if they exceed a budget, and then isComplete is false.
+// Without a snapshot, it leaves out the earliest ones if they exceed a budget, and then isComplete is false.
 func (m *Model) readRuns(h *ondisk.History, database string, after uint64) (log *overlay.Log, isComplete bool, err error) {
 	runs := m.runsOf(h)
 	first := slices.IndexFunc(runs, func(r overlay.Run) bool { return r.First == 0 || r.IsUnproven || r.Last() >= after })
@@ -87,7 +88,7 @@ func (m *Model) readRuns(h *ondisk.History, database string, after uint64) (log 
 	}
 
 	log = &overlay.Log{Read: m.readPage}
-	budget := int64(maxCrossCheck)
+	budget := int64(math.MaxInt64)
 	if after == 0 { // without a snapshot, only the entries from db.bin on can matter
 		budget = maxCheckedBytes / 2
 	}

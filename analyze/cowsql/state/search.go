@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
@@ -44,7 +45,7 @@ type FoundState struct {
 // A Database is an SQLite file in WAL mode, without a WAL.
 type Database struct {
 	Name  string
-	Image []byte
+	Image *sqlite.Image
 }
 
 // StateInputs says which files of its member a state is made of.
@@ -58,14 +59,15 @@ var errNothingToSearch = errors.New("there is nothing to search")
 
 // The limits of the search.
 var (
-	errTooLargeToSearch = errors.New("a database is larger than " + prose.Size(sqlite.MaxSize))
+	errTooLargeToSearch = errors.New("a database is larger than " + prose.Size(sqlite.MaxPages*ondisk.ServerPage))
 	errTooManyToSearch  = errors.New("the log has more than " + prose.Count(maxInventoried, "database"))
 	errPartialFrames    = errors.New("the log has transactions of several entries")
 )
 
 // IsLimitOfSearch reports whether an error of FindStates is no fault of a file.
 func IsLimitOfSearch(err error) bool {
-	return errors.Is(err, errTooLargeToSearch) || errors.Is(err, errTooManyToSearch) || errors.Is(err, errPartialFrames)
+	limits := []error{errTooLargeToSearch, errTooManyToSearch, errPartialFrames, parse.ErrTempFile}
+	return slices.ContainsFunc(limits, func(limit error) bool { return errors.Is(err, limit) })
 }
 
 // A search is the result of laying one history on all bases of a database.
@@ -74,6 +76,8 @@ type search struct {
 	database string
 	log      *overlay.Log
 	bases    map[*overlay.Base]origin
+
+	hasSkippedBases bool
 }
 
 // A result is one state of a search.
@@ -206,7 +210,11 @@ func (m *Model) searchAll(h *ondisk.History, donors []*Model) (searches []*searc
 	}
 
 	for _, name := range names {
-		s, err := m.search(h, donors, name)
+		// A large snapshot costs seconds. An older one only serves if the newer one leads to no proven state.
+		s, err := m.search(h, donors, name, false)
+		if err == nil && s.hasSkippedBases && s.Proven == nil {
+			s, err = m.search(h, donors, name, true)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -225,9 +233,9 @@ func hasPartialFrames(h *ondisk.History) bool {
 	return slices.ContainsFunc(h.Stretches, func(s ondisk.Stretch) bool { return s.Run.Partial > 0 })
 }
 
-func (m *Model) search(h *ondisk.History, donors []*Model, database string) (*search, error) {
+func (m *Model) search(h *ondisk.History, donors []*Model, database string, readsAll bool) (*search, error) {
 	s := &search{database: database, bases: map[*overlay.Base]origin{}}
-	bases, err := s.readBases(m, h, donors)
+	bases, err := s.readBases(m, h, donors, readsAll)
 	if err != nil {
 		return nil, err
 	}
@@ -249,7 +257,7 @@ func (m *Model) search(h *ondisk.History, donors []*Model, database string) (*se
 	if err := m.borrowRuns(s.log, h, donors, database, oldest); err != nil {
 		return nil, err
 	}
-	if s.log.OutgrowsMemory() {
+	if s.log.OutgrowsLimit() {
 		return nil, errTooLargeToSearch
 	}
 	s.Result, err = s.log.Search(bases)
@@ -260,6 +268,7 @@ func (m *Model) search(h *ondisk.History, donors []*Model, database string) (*se
 type searchCache struct {
 	transactions map[runKey][]overlay.Transaction
 	searches     map[searchKey][]*search
+	objects      map[[maxInventoried]*sqlite.Image]listedObjects
 }
 
 // A searchKey has what can change between two searches in one directory.
@@ -270,7 +279,7 @@ type searchKey struct {
 }
 
 // readBases returns the databases on which the entries of a history can lie.
-func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model) (bases []*overlay.Base, err error) {
+func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAll bool) (bases []*overlay.Base, err error) {
 	add := func(base *overlay.Base, o origin) {
 		bases = append(bases, base)
 		s.bases[base] = o
@@ -278,7 +287,7 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model) (bases 
 
 	// Entry 1 has no pages. Without a snapshot, later entries may still have rewritten all pages of a small database.
 	if len(h.Stretches) > 0 && (h.First <= 2 || len(m.baseSnapshots(h)) == 0) {
-		add(&overlay.Base{Index: min(h.First-1, 1), HasIndex: true}, origin{holder: m})
+		add(&overlay.Base{Image: m.newImage(), Index: min(h.First-1, 1), HasIndex: true}, origin{holder: m})
 	}
 
 	for _, holder := range append([]*Model{m}, donors...) {
@@ -289,14 +298,17 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model) (bases 
 		}
 		for _, snapshot := range slices.Backward(holder.baseSnapshots(history)) {
 			r := replay{m: holder, base: &snapshot, first: 1}
-			if r.baseSize(s.database) > MaxImage && slices.ContainsFunc(bases, isLarge) { // the memory has room for the newest one
+			isAsLate := func(b *overlay.Base) bool { return b.HasIndex && b.Index >= snapshot.Index }
+			switch size := r.baseSize(s.database); {
+			case size > sqlite.MaxPages*ondisk.ServerPage:
+				return nil, errTooLargeToSearch
+			case size > MaxImage && !readsAll && slices.ContainsFunc(bases, isAsLate):
+				s.hasSkippedBases = true
 				continue
 			}
 
-			pages, err := r.imageUpTo(s.database, sqlite.MaxSize)
-			if errors.Is(err, errTooLarge) {
-				return nil, errTooLargeToSearch
-			} else if err != nil {
+			pages := m.newImage()
+			if err := cmp.Or(r.putBase(s.database, pages.Put), pages.Err()); err != nil {
 				return nil, err
 			}
 			name := holder.nameFor(m, path.Base(snapshot.File))
@@ -310,8 +322,6 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model) (bases 
 	}
 	return bases, nil
 }
-
-func isLarge(base *overlay.Base) bool { return len(base.Image) > MaxImage }
 
 // isOneHistory reports whether two logs have enough equal entries, and no others, to give an index the same meaning.
 func isOneHistory(a, b *ondisk.History) bool {
@@ -340,7 +350,7 @@ func (m *Model) dumpAsBase() *overlay.Base {
 	if err != nil {
 		return nil
 	}
-	return &overlay.Base{Image: pages, PrecedesStart: !m.HasPeers()}
+	return &overlay.Base{Image: sqlite.ImageOf(pages), PrecedesStart: !m.HasPeers()}
 }
 
 // nameFor returns what a file of m is called in the report on another directory.
@@ -370,8 +380,7 @@ func (m *Model) describe(all []result) FoundState {
 
 	fullest := lists.Map(all, func(r result) result { return result{r.search, r.Fullest} })
 	for _, r := range all {
-		pages := image(r.state.Image)
-		found.Sum += pages.ContentSum()
+		found.Sum += ImageSum(r.state.Image)
 		found.IsProven = found.IsProven && r.state.IsProven && r.endOf(r.state) == found.End // together they have to be of one moment
 		found.IsReindexed = found.IsReindexed || r.state.IsReindexed
 		found.IsRebuilt = found.IsRebuilt || r.state.IsRebuilt
@@ -413,15 +422,6 @@ func (m *Model) inputsOf(s *search, state *overlay.State) *StateInputs {
 		}
 	}
 	return inputs
-}
-
-// objectsIn lists the objects of all databases, or a part of them with isComplete false.
-func (m *Model) objectsIn(databases []Database) (objects *appobjects.Inventory, isComplete bool) {
-	objects, isComplete = appobjects.New(), true
-	for _, d := range databases {
-		isComplete = m.addObjects(objects, d) == nil && isComplete
-	}
-	return objects, isComplete
 }
 
 // SameObjects reports whether two states were read, and have the same objects with the same content.

@@ -4,6 +4,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 // minMeasuredSize is the size from which the report says what fills a Kubernetes datastore. A new cluster has a few MiB.
@@ -24,11 +25,17 @@ func (g *Group) Usage() *analyze.DatabaseUsage {
 	if !ok || len(databases) > maxInventoried {
 		return nil
 	}
-	for _, name := range databases {
+	searched := r.searchedDatabases()
+	for i, name := range databases {
 		if int64(r.baseSize(name))+m.bytesBetween(r.first-1, r.Last) < minMeasuredSize {
 			continue
 		}
-		measured, err := appobjects.KubernetesUsage(r.writes(name))
+
+		pages := sqlite.Pages(r.writes(name))
+		if searched != nil {
+			pages = searched[i].Image
+		}
+		measured, err := appobjects.KubernetesUsage(pages)
 		if err != nil || measured.Size < minMeasuredSize { // damage has findings of its own
 			continue
 		}

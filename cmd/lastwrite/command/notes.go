@@ -28,7 +28,7 @@ import (
 // It is written in dir, and will be called out.
 func writeNotes(ctx context.Context, dir, out string, f *repair.File, script *installer, a *invocation.Analysis, hashing source.Progress) error {
 	var plan bytes.Buffer
-	if err := f.Write(&plan); err != nil {
+	if err := f.AsCarriedOut().Write(&plan); err != nil {
 		return err
 	}
 	if script.recovery != nil {

@@ -2,7 +2,6 @@ package command
 
 import (
 	"archive/tar"
-	"bytes"
 	"compress/gzip"
 	"context"
 	"errors"
@@ -89,25 +88,41 @@ func packRepaired(ctx context.Context, out string, p *analyze.Plan) (map[string]
 		return nil, err
 	}
 	defer written.Close()
-	packed, size := map[string][]byte{}, 0
+	packed, room := map[string][]byte{}, maxPacked
 	paths := conclude.InstalledPaths(p)
 	for _, node := range slices.Sorted(maps.Keys(paths)) {
-		if packed[node], err = pack(written.FS(), paths[node]); err != nil {
+		packed[node], err = pack(written.FS(), paths[node], room)
+		if errors.Is(err, errNoRoomInScript) {
+			err = fmt.Errorf("no script was written: the repaired files %w\n"+
+				"write them with lastwrite repair --out DIR instead, and follow its notes. To see the steps: %s", errNoRoomInScript, p.See)
+			return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: err}
+		} else if err != nil {
 			return nil, err
 		}
-		size += len(packed[node])
-	}
-	if size > maxPacked {
-		return nil, &invocation.Exit{Status: invocation.ExitFindings, Err: fmt.Errorf("no script was written: it would contain %s of repaired files, but the limit is %s\n"+
-			"see the manual steps: %s",
-			humanize.IBytes(uint64(size)), humanize.IBytes(maxPacked), p.See)}
+		room -= len(packed[node])
 	}
 	return packed, nil
 }
 
-// pack makes a compressed archive of files and directories.
-func pack(from fs.FS, paths []string) ([]byte, error) {
-	var b bytes.Buffer
+var errNoRoomInScript = errors.New("exceed its limit of " + humanize.IBytes(maxPacked))
+
+// A boundedBuffer fails instead of growing beyond its room.
+type boundedBuffer struct {
+	content []byte
+	room    int
+}
+
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	if len(b.content)+len(p) > b.room {
+		return 0, errNoRoomInScript
+	}
+	b.content = append(b.content, p...)
+	return len(p), nil
+}
+
+// pack makes a compressed archive of files and directories, of at most room bytes.
+func pack(from fs.FS, paths []string, room int) ([]byte, error) {
+	b := boundedBuffer{room: room}
 	z := gzip.NewWriter(&b)
 	w := tar.NewWriter(z)
 	seen := map[string]bool{}
@@ -127,7 +142,7 @@ func pack(from fs.FS, paths []string) ([]byte, error) {
 		}
 	}
 	err := errors.Join(w.Close(), z.Close())
-	return b.Bytes(), err
+	return b.content, err
 }
 
 // packedTime is the time of all packed files. Neither it nor their modes come from this machine, so a plan always gives the same script.

@@ -2,12 +2,11 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"strings"
-
-	"github.com/dustin/go-humanize"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
@@ -46,9 +45,9 @@ func packedReplay(a *invocation.Analysis, ctx context.Context, env invocation.En
 		_, details := s.Paragraphs()
 		return nil, refuse("not every transaction can be replayed. %s", strings.Join(details, " "))
 	}
-	packed, err := pack(os.DirFS(temp), []string{handback.ReplayFiles + ".sh", handback.ReplayFiles + ".sql"})
-	if len(packed) > maxPacked {
-		return nil, refuse("it would contain %s of transactions, and the limit is %s", humanize.IBytes(uint64(len(packed))), humanize.IBytes(maxPacked))
+	packed, err := pack(os.DirFS(temp), []string{handback.ReplayFiles + ".sh", handback.ReplayFiles + ".sql"}, maxPacked)
+	if errors.Is(err, errNoRoomInScript) {
+		return nil, refuse("the transactions %s", errNoRoomInScript)
 	}
 	return map[string][]byte{p.Base: packed}, err
 }

@@ -1,9 +1,9 @@
 package command
 
 import (
-	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path"
 	"slices"
@@ -17,6 +17,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/analysis/incident"
 	"github.com/lastwrite/lastwrite/internal/input/collect"
 	"github.com/lastwrite/lastwrite/kit/escape"
+	"github.com/lastwrite/lastwrite/kit/private"
 	"github.com/lastwrite/lastwrite/report"
 	"github.com/lastwrite/lastwrite/report/script"
 )
@@ -41,11 +42,7 @@ func writeScript(a *invocation.Analysis, ctx context.Context, env invocation.Env
 }
 
 func saveScript(file string, r *script.Recovery) error {
-	var b bytes.Buffer
-	if err := script.Write(&b, r); err != nil {
-		return err
-	}
-	return invocation.WriteNew(file, b.Bytes())
+	return invocation.WriteNewWith(file, private.FileMode, func(w io.Writer) error { return script.Write(w, r) })
 }
 
 // scriptOf gathers the content of a plan's script, or says why there is none and what to do instead.

@@ -22,3 +22,6 @@ func freeSpace(dir string) (uint64, error) {
 	}
 	return st.Bavail * uint64(st.Bsize), nil
 }
+
+// deleteOnClose is no flag here: an open file can be removed.
+const deleteOnClose = 0

@@ -21,3 +21,5 @@ func freeSpace(dir string) (uint64, error) {
 	var free uint64
 	return free, windows.GetDiskFreeSpaceEx(name, &free, nil, nil)
 }
+
+const deleteOnClose = windows.O_FILE_FLAG_DELETE_ON_CLOSE

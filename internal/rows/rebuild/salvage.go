@@ -1,6 +1,7 @@
 package rebuild
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
@@ -43,13 +44,19 @@ func (b *builder) salvage(p plan) (*State, error) {
 		return nil, err
 	}
 	for _, d := range found.Databases {
-		if len(d.Image) == 0 {
+		if d.Image.Pages() == 0 {
 			continue
 		}
 
 		m := b.image(d.Name)
 		m.pageSize = ondisk.ServerPage
-		if err := m.writeRun(1, d.Image); err != nil {
+		var writeErr error
+		readErr := d.Image.Writes(func(number uint64, page []byte) {
+			if writeErr == nil {
+				writeErr = m.writeRun(number, page)
+			}
+		})
+		if err := errors.Join(readErr, writeErr); err != nil {
 			return nil, err
 		}
 	}

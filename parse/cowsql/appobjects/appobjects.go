@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -42,8 +43,8 @@ func New() *Inventory {
 
 // Add reads the objects of a Kubernetes datastore, or the rows of any other database. The names of its tables get a prefix.
 // After an error the inventory has the part that was readable.
-func (v *Inventory) Add(image []byte, prefix string) error {
-	kineErr := v.AddKubernetes(sqlite.WritesOf(image))
+func (v *Inventory) Add(image *sqlite.Image, prefix string) error {
+	kineErr := v.AddKubernetes(image)
 	read := []string{kineTable}
 	if errors.Is(kineErr, sqlite.ErrNoTable) {
 		kineErr, read = nil, nil
@@ -54,7 +55,7 @@ func (v *Inventory) Add(image []byte, prefix string) error {
 		switch {
 		case strings.HasPrefix(table, "sqlite_"):
 		case hasID:
-			v.Objects[Object{RowKind, prefix + table, fmt.Sprint(id)}] = digest(row)
+			v.Objects[Object{RowKind, prefix + table, fmt.Sprint(id)}] = rowDigest(row)
 		default:
 			v.addByContent(prefix+table, row)
 		}
@@ -120,6 +121,24 @@ func digest(values ...any) uint64 {
 	h := fnv.New64a()
 	_, _ = fmt.Fprintf(h, "%x", values) // a hash takes every write; maps are printed in the order of their keys
 	return h.Sum64()
+}
+
+// rowSeed makes the digests of rows comparable within one run of the program.
+var rowSeed = maphash.MakeSeed()
+
+// rowDigest is fast for large values.
+func rowDigest(row sqlite.Row) (sum uint64) {
+	type cell struct {
+		column string
+		value  any
+	}
+	for column, value := range row {
+		if blob, ok := value.([]byte); ok {
+			value = maphash.Bytes(rowSeed, blob)
+		}
+		sum += maphash.Comparable(rowSeed, cell{column, value})
+	}
+	return sum
 }
 
 func text(value any) string {

@@ -31,11 +31,11 @@ func database(t testing.TB, statements string) []byte {
 
 func TestKubernetesObjectsAndRows(t *testing.T) {
 	before := New()
-	require.NoError(t, before.Add(database(t, kine), ""))
+	require.NoError(t, before.Add(sqlite.ImageOf(database(t, kine)), ""))
 	after := New()
-	require.NoError(t, after.Add(database(t, kine+`INSERT INTO pairs VALUES ('x');
+	require.NoError(t, after.Add(sqlite.ImageOf(database(t, kine+`INSERT INTO pairs VALUES ('x');
 		INSERT INTO kine (name, deleted, value) VALUES ('/registry/pods/shop/web', 1, ''), ('/registry/secrets/shop/key', 0, 'b'),
-		('/registry/leases/a/b', 0, ''), ('/registry/example.com/orders/o', 0, ''), ('compact_rev_key', 0, '')`), ""))
+		('/registry/leases/a/b', 0, ''), ('/registry/example.com/orders/o', 0, ''), ('compact_rev_key', 0, '')`)), ""))
 	assert.Equal(t, []Object{{Kind: "pod", Name: "shop/web"}}, before.NotIn(after))
 	assert.Equal(t, []Object{{Kind: "secret", Name: "shop/key"}}, after.ChangedIn(before))
 	assert.Equal(t, map[string]int{"secret": 1, "other object": 1, RowKind: 1}, after.Counts())
@@ -46,7 +46,7 @@ func FuzzInventory(f *testing.F) {
 	f.Add(database(f, "CREATE TABLE instances (id, name); INSERT INTO instances VALUES ('x', NULL)"))
 	f.Fuzz(func(t *testing.T, image []byte) {
 		v := New()
-		_ = errors.Join(v.Add(image, ""), v.AddGlobal(image)) // damage is expected
+		_ = errors.Join(v.Add(sqlite.ImageOf(image), ""), v.AddGlobal(sqlite.ImageOf(image))) // damage is expected
 		assert.LessOrEqual(t, len(v.Objects), len(image))
 	})
 }
@@ -54,7 +54,7 @@ func FuzzInventory(f *testing.F) {
 func TestKubernetesUsage(t *testing.T) {
 	const revisions = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300)
 INSERT INTO kine (name, deleted, value) SELECT '/registry/leases/kube-system/scheduler', 0, zeroblob(5000) FROM n`
-	usage, err := KubernetesUsage(sqlite.WritesOf(database(t, kine+revisions)))
+	usage, err := KubernetesUsage(sqlite.ImageOf(database(t, kine+revisions)))
 	require.NoError(t, err)
 
 	assert.Equal(t, []int{302, 3}, []int{usage.Rows, usage.LiveKeys})
@@ -63,6 +63,6 @@ INSERT INTO kine (name, deleted, value) SELECT '/registry/leases/kube-system/sch
 	assert.Equal(t, 300, usage.Keys[0].Rows)
 	assert.Equal(t, []string{"lease", "pod", "secret"}, lists.Map(usage.Kinds, func(s Share) string { return s.Kind }))
 
-	_, err = KubernetesUsage(sqlite.WritesOf(database(t, "CREATE TABLE other (id)")))
+	_, err = KubernetesUsage(sqlite.ImageOf(database(t, "CREATE TABLE other (id)")))
 	assert.ErrorIs(t, err, sqlite.ErrNoTable)
 }

@@ -51,7 +51,7 @@ func (g globalRows) take(table string) []sqlite.Row {
 }
 
 // AddGlobal is Add for the global database of Incus or LXD.
-func (v *Inventory) AddGlobal(image []byte) error {
+func (v *Inventory) AddGlobal(image *sqlite.Image) error {
 	rows := globalRows{}
 	err := sqlite.Scan(image, func(table string, row sqlite.Row) { rows[table] = append(rows[table], row) })
 	if schema := rows.take("schema"); len(schema) > 0 {

@@ -2,7 +2,7 @@ package appobjects
 
 import (
 	"fmt"
-	"hash/crc64"
+	"hash/crc32"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
@@ -25,11 +25,11 @@ type keyHistory struct {
 type kineKeys map[string]keyHistory
 
 // readKine returns sqlite.ErrNoTable for any other database. After another error it has the rows that were readable.
-func readKine(writes sqlite.Writes) (keys kineKeys, size int64, err error) {
+func readKine(pages sqlite.Pages) (keys kineKeys, size int64, err error) {
 	keys = kineKeys{}
-	checksums := crc64.MakeTable(crc64.ECMA)
+	checksums := crc32.MakeTable(crc32.Castagnoli)
 	unnamed := 0
-	size, err = sqlite.StreamTable(writes, kineTable, func(row sqlite.Cell) {
+	size, err = sqlite.StreamTable(pages, kineTable, func(row sqlite.Cell) {
 		name, hasName := row.Value("name").([]byte)
 		if !hasName {
 			unnamed++
@@ -43,7 +43,7 @@ func readKine(writes sqlite.Writes) (keys kineKeys, size int64, err error) {
 			history.lastID = row.RowID
 			history.lastBytes = int32(row.Size)
 			history.isDeleted = number(row.Value("deleted")) != 0
-			history.content = crc64.Update(uint64(row.RowID), checksums, row.Local) // every change of an object is a new row
+			history.content = uint64(row.RowID)<<32 | uint64(crc32.Checksum(row.Local, checksums)) // every change of an object is a new row
 		}
 		keys[string(name)] = history
 	})
@@ -54,8 +54,8 @@ func readKine(writes sqlite.Writes) (keys kineKeys, size int64, err error) {
 }
 
 // AddKubernetes reads the objects of a Kubernetes datastore of any size. It returns sqlite.ErrNoTable for any other database.
-func (v *Inventory) AddKubernetes(writes sqlite.Writes) error {
-	keys, _, err := readKine(writes)
+func (v *Inventory) AddKubernetes(pages sqlite.Pages) error {
+	keys, _, err := readKine(pages)
 	for key, history := range keys {
 		v.LastIDs[kineTable] = max(v.LastIDs[kineTable], history.lastID)
 		if object, ok := objectOf(key); ok && !history.isDeleted && !expires(object.Kind) {

@@ -27,8 +27,8 @@ type Share struct {
 const maxShares = 3
 
 // KubernetesUsage measures a datastore. It returns sqlite.ErrNoTable for any other database.
-func KubernetesUsage(writes sqlite.Writes) (*Usage, error) {
-	keys, size, err := readKine(writes)
+func KubernetesUsage(pages sqlite.Pages) (*Usage, error) {
+	keys, size, err := readKine(pages)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,10 @@
 // No file shows which pages those were, so such a state can only be checked, and not proven.
 package overlay
 
-import "github.com/lastwrite/lastwrite/parse/cowsql"
+import (
+	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
+)
 
 // pageSize is that of every database of a server.
 const pageSize = 4096
@@ -45,7 +48,7 @@ type Run struct {
 // A Base is a whole database.
 type Base struct {
 	Name  string
-	Image []byte // empty before the first entry
+	Image *sqlite.Image // empty before the first entry
 	// Index is the last entry in it, if HasIndex. Any other base is placed by its content.
 	Index    uint64
 	HasIndex bool
@@ -69,7 +72,7 @@ type State struct {
 	Start Position
 	End   int
 
-	Image       []byte
+	Image       *sqlite.Image
 	IsIntact    bool // it passes SQLite's checks
 	IsProven    bool // it is intact, and no page can be missing
 	IsReindexed bool // it is intact only because its indexes were rebuilt
@@ -118,12 +121,4 @@ func (l *Log) TransactionsAfter(s State) (count int) {
 		count -= s.Start.Transaction
 	}
 	return count
-}
-
-// pageOf returns a page of a database in memory, nil if it has none of that number.
-func pageOf(image []byte, number uint64) []byte {
-	if number == 0 || number > uint64(len(image)/pageSize) {
-		return nil
-	}
-	return image[(number-1)*pageSize:][:pageSize]
 }

@@ -95,17 +95,25 @@ func (l *Log) lastMatch(base *Base, first int) (next Position, ok bool) {
 
 // A matcher follows which of the pages that transactions write differ from those of a database.
 type matcher struct {
-	checksums    []uint32
+	image        *sqlite.Image
+	checksums    map[uint64]uint32 // of the pages that were compared
 	differing    map[uint64]bool
 	transactions int
 }
 
-func newMatcher(image []byte) *matcher {
-	m := &matcher{differing: map[uint64]bool{}}
-	for page := range slices.Chunk(image, pageSize) {
-		m.checksums = append(m.checksums, cowsql.CRC(0, page))
+func newMatcher(image *sqlite.Image) *matcher {
+	return &matcher{image: image, checksums: map[uint64]uint32{}, differing: map[uint64]bool{}}
+}
+
+// has reports whether the database has a version of a page.
+func (m *matcher) has(p Page) bool {
+	if p.Number > uint64(m.image.Pages()) {
+		return false
 	}
-	return m
+	if _, isKnown := m.checksums[p.Number]; !isKnown {
+		m.checksums[p.Number] = cowsql.CRC(0, m.image.Page(int64(p.Number)))
+	}
+	return m.checksums[p.Number] == p.CRC
 }
 
 func (m *matcher) reset() {
@@ -116,7 +124,7 @@ func (m *matcher) reset() {
 func (m *matcher) apply(t Transaction) {
 	m.transactions++
 	for _, p := range t.Pages {
-		if p.Number <= uint64(len(m.checksums)) && m.checksums[p.Number-1] == p.CRC {
+		if m.has(p) {
 			delete(m.differing, p.Number)
 		} else {
 			m.differing[p.Number] = true
@@ -137,7 +145,7 @@ type idOrder struct {
 func (l *Log) compareIDs(base *Base) (idOrder, error) {
 	order := idOrder{firstAhead: len(l.Runs)}
 	root := sqlite.SequencePage(base.Image)
-	own := sqlite.SequenceIn(pageOf(base.Image, root))
+	own := sqlite.SequenceIn(base.Image.Page(int64(root)))
 	if own == nil {
 		return order, nil
 	}

@@ -117,3 +117,17 @@ func TestNoWriteAfterAGapIsLost(t *testing.T) {
 		}
 	}
 }
+
+func TestACompactionAfterAGapMakesNoObjectVanish(t *testing.T) {
+	revision := func(name string) string {
+		return fmt.Sprintf("INSERT INTO kine (name, value) VALUES ('%s', printf('%%.3000c', 'x'))", name)
+	}
+	r := newRecorder(t)
+	r.run("CREATE TABLE kine (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, value BLOB); CREATE INDEX by_key ON kine (name, id)",
+		"INSERT INTO kine (name) VALUES ('changed'), ('deleted'), ('kept')", revision("other"))
+	snapshot := r.snapshot()
+	r.run(revision("changed"), revision("new"))
+	best := r.search([]*Base{snapshot}, r.run(revision("last"), "DELETE FROM kine WHERE id <= 2")).Best
+
+	assert.Equal(t, []string{"changed", "kept", "other", "last"}, r.column(best, "kine", "name"))
+}

@@ -2,7 +2,6 @@ package overlay
 
 import (
 	"cmp"
-	"encoding/binary"
 	"maps"
 	"slices"
 
@@ -42,8 +41,8 @@ type candidate struct {
 	ids      int64 // how many it has given out
 }
 
-// OutgrowsMemory reports whether the entries have made the database larger than any that can be checked. Each result would lack pages.
-func (l *Log) OutgrowsMemory() bool {
+// OutgrowsLimit reports whether the entries have made the database larger than any that can be checked. Each result would lack pages.
+func (l *Log) OutgrowsLimit() bool {
 	for _, run := range l.Runs {
 		for _, t := range run.Transactions {
 			if slices.ContainsFunc(t.Pages, Page.isBeyondLimit) {
@@ -54,7 +53,7 @@ func (l *Log) OutgrowsMemory() bool {
 	return false
 }
 
-func (p Page) isBeyondLimit() bool { return p.Number > sqlite.MaxSize/pageSize }
+func (p Page) isBeyondLimit() bool { return p.Number > sqlite.MaxPages }
 
 // Search lays the runs over each base, and checks the results from the latest to the earliest, until one is proven.
 func (l *Log) Search(bases []*Base) (result Result, err error) {
@@ -73,7 +72,7 @@ func (l *Log) Search(bases []*Base) (result Result, err error) {
 	}
 	slices.SortStableFunc(candidates, func(a, b candidate) int { return compareProgress(b, a) })
 
-	budget := maxCheckedBytes
+	budget := int64(maxCheckedBytes)
 	for _, c := range candidates {
 		if result.Best != nil && !c.hasNoGap || budget < 0 && !c.isFirst {
 			continue
@@ -82,7 +81,7 @@ func (l *Log) Search(bases []*Base) (result Result, err error) {
 		if err != nil {
 			return Result{}, err
 		}
-		budget -= len(s.Image)
+		budget -= s.Image.Size()
 
 		result.Fullest = cmp.Or(result.Fullest, s)
 		if s.IsIntact {
@@ -93,7 +92,13 @@ func (l *Log) Search(bases []*Base) (result Result, err error) {
 			break
 		}
 	}
-	return result, l.rebuild(&result)
+
+	// A state that could not be read has failed its check for no fault of its own.
+	err = l.rebuild(&result)
+	for _, base := range bases {
+		err = cmp.Or(err, base.Image.Err())
+	}
+	return result, err
 }
 
 // rebuild makes the best state of rows, unless the latest pages are intact with all their values.
@@ -113,8 +118,11 @@ func (l *Log) rebuild(result *Result) error {
 	}
 
 	rebuilt, err := sqlite.Rebuild(proven.Image, latest, ages)
-	if isBetter := err == nil && (result.Best != result.Fullest || rebuilt.TornRows > 0); isBetter {
-		result.Best = &State{Base: proven.Base, Start: proven.Start, End: later.End, Image: rebuilt.Image, IsIntact: true, IsRebuilt: true}
+	if isBetter := err == nil && (result.Best != result.Fullest || rebuilt.TornRows > 0); !isBetter {
+		return nil
+	}
+	if checked, err := rebuilt.Image.Checked(); err == nil {
+		result.Best = &State{Base: proven.Base, Start: proven.Start, End: later.End, Image: checked, IsIntact: true, IsRebuilt: true}
 	}
 	return nil
 }
@@ -122,7 +130,7 @@ func (l *Log) rebuild(result *Result) error {
 func (l *Log) placeAll(bases []*Base) (all []*placedBase, err error) {
 	for _, base := range bases {
 		placed := &placedBase{Base: base, root: sqlite.SequencePage(base.Image)}
-		placed.ids = idsBeyond(sqlite.SequenceIn(pageOf(base.Image, placed.root)), nil)
+		placed.ids = idsBeyond(sqlite.SequenceIn(base.Image.Page(int64(placed.root))), nil)
 		if placed.Place, err = l.Locate(base); err != nil {
 			return nil, err
 		}
@@ -220,15 +228,15 @@ func (l *Log) build(c candidate) (*State, error) {
 		return nil, err
 	}
 
-	checked, err := sqlite.Checkpointed(s.Image, nil)
-	if err == nil && (c.hasNoGap || l.rewritesAll(*s, len(checked)/pageSize)) {
+	checked, err := s.Image.Checked()
+	if err == nil && (c.hasNoGap || l.rewritesAll(*s, int(checked.Pages()))) {
 		s.Image, s.IsIntact, s.IsProven = checked, true, true
 		return s, nil
 	}
 
 	// An index has no data of its own, and its pages are the most likely to be outdated: each write changes another one.
 	needsIndexes := err != nil
-	if needsIndexes && len(s.Image) <= maxReindexed {
+	if needsIndexes && s.Image.Size() <= maxReindexed {
 		checked, err = sqlite.Reindexed(s.Image)
 	}
 	if err == nil && !breaksForeignKeys(checked, s.Base.Image) {
@@ -256,13 +264,13 @@ func (l *Log) rewritesAll(s State, pages int) bool {
 }
 
 // lay returns the base with the last version of each page, and the order of those versions. It reads no others.
-func (l *Log) lay(s State, hasNoGap bool) ([]byte, sqlite.Ages, error) {
+func (l *Log) lay(s State, hasNoGap bool) (*sqlite.Image, sqlite.Ages, error) {
 	type version struct {
 		Page
 		file string
 	}
 	last, ages := map[uint64]version{}, sqlite.Ages{}
-	size, age := len(s.Base.Image), 0
+	age := 0
 	for i := s.Start.Run; i < s.End; i++ {
 		transactions := l.Runs[i].Transactions
 		if i == s.Start.Run {
@@ -272,29 +280,29 @@ func (l *Log) lay(s State, hasNoGap bool) ([]byte, sqlite.Ages, error) {
 			age++
 			for _, p := range t.Pages {
 				if !p.isBeyondLimit() { // a database with such a page fails its check
-					last[p.Number], ages[int64(p.Number)], size = version{p, l.Runs[i].File}, age, max(size, int(p.Number)*pageSize)
+					last[p.Number], ages[int64(p.Number)] = version{p, l.Runs[i].File}, age
 				}
 			}
 		}
 	}
 
-	image := make([]byte, size)
-	copy(image, s.Base.Image)
+	image, content := s.Base.Image.Clone(), make([]byte, pageSize)
 	for _, number := range slices.Sorted(maps.Keys(last)) {
-		if err := l.Read(last[number].file, last[number].Page, pageOf(image, number)); err != nil {
+		if err := l.Read(last[number].file, last[number].Page, content); err != nil {
 			return nil, nil, err
 		}
+		image.Put(number, content)
 	}
 
 	// Page 1 has the size of the database. If its last version is in a gap, SQLite would not read the pages that were added there.
-	if !hasNoGap && ages[1] == 0 && len(image) > len(s.Base.Image) {
-		binary.BigEndian.PutUint32(image[28:], uint32(len(image)/pageSize))
+	if !hasNoGap && ages[1] == 0 && image.Pages() > s.Base.Image.Pages() {
+		image.CountPagesInHeader()
 	}
-	return image, ages, nil
+	return image, ages, image.Err()
 }
 
 // breaksForeignKeys reports whether a database has a row without its parent that its base does not have too.
-func breaksForeignKeys(image, base []byte) bool {
+func breaksForeignKeys(image, base *sqlite.Image) bool {
 	found := sqlite.ForeignKeyViolations(image)
 	if len(found) == 0 {
 		return false

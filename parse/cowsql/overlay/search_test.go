@@ -61,15 +61,24 @@ func (r *recorder) run(statements ...string) Run {
 	return run
 }
 
+func pageOf(image []byte, number uint64) []byte {
+	if number > uint64(len(image)/pageSize) {
+		return nil
+	}
+	return image[(number-1)*pageSize:][:pageSize]
+}
+
 func (r *recorder) items(count int) Run {
 	return r.run(slices.Repeat([]string{"INSERT INTO items (name) VALUES ('item')"}, count)...)
 }
 
 func (r *recorder) snapshot() *Base {
-	return &Base{Name: "snapshot", Image: r.image, Index: r.index, HasIndex: true}
+	return &Base{Name: "snapshot", Image: sqlite.ImageOf(r.image), Index: r.index, HasIndex: true}
 }
 
-func (r *recorder) dump() *Base { return &Base{Name: "dump", Image: r.image, PrecedesStart: true} }
+func (r *recorder) dump() *Base {
+	return &Base{Name: "dump", Image: sqlite.ImageOf(r.image), PrecedesStart: true}
+}
 
 func (r *recorder) search(bases []*Base, runs ...Run) Result {
 	for i := range runs {
@@ -85,10 +94,7 @@ func (r *recorder) search(bases []*Base, runs ...Run) Result {
 }
 
 func (r *recorder) rows(s *State, table string) int {
-	require.NotNil(r, s)
-	tables, damage := sqlite.ReadTables("", s.Image, nil, table)
-	require.Empty(r, damage)
-	return len(tables[table])
+	return len(r.column(s, table, sqlite.RowID))
 }
 
 func TestGapIsNeverProven(t *testing.T) {
@@ -145,9 +151,8 @@ func TestRenumberedRun(t *testing.T) {
 	assert.True(t, result.Best.IsProven)
 	assert.Equal(t, 1, r.rows(result.Best, "parents"))
 
-	dump.Image = slices.Clone(dump.Image)
-	clear(pageOf(dump.Image, 2))
-	clear(pageOf(dump.Image, 4))
+	dump.Image.Put(2, make([]byte, pageSize))
+	dump.Image.Put(4, make([]byte, pageSize))
 	assert.Equal(t, 3, r.rows(r.search([]*Base{snapshot, dump}, first, renumbered).Proven, "items"), "even a useless dump shows the gap")
 }
 

@@ -13,9 +13,9 @@ type Violation struct {
 }
 
 // ForeignKeyViolations returns the violations in a database, sorted by table; nil if it cannot be read.
-func ForeignKeyViolations(image []byte) (found []Violation) {
+func ForeignKeyViolations(m *Image) (found []Violation) {
 	const check = `SELECT DISTINCT "table", parent, rowid FROM pragma_foreign_key_check ORDER BY 1, 2, 3 LIMIT ?`
-	for _, row := range queryImage(image, check, MaxRows) {
+	for _, row := range m.selectRows(check, MaxRows) {
 		table, _ := row["table"].(string)
 		parent, _ := row["parent"].(string)
 		id, _ := row["rowid"].(int64)
@@ -30,16 +30,22 @@ func ForeignKeyViolations(image []byte) (found []Violation) {
 
 // IsTextColumn reports whether a column is declared as TEXT or VARCHAR.
 func IsTextColumn(image []byte, table, column string) bool {
-	for _, row := range queryImage(image, "SELECT upper(type) AS type FROM pragma_table_info(?) WHERE name = ?", table, column) {
+	for _, row := range ImageOf(image).selectRows("SELECT upper(type) AS type FROM pragma_table_info(?) WHERE name = ?", table, column) {
 		declared, _ := row["type"].(string)
 		return strings.Contains(declared, "TEXT") || strings.Contains(declared, "CHAR")
 	}
 	return false
 }
 
-// queryImage returns the result of a query, nil if it fails.
-func queryImage(image []byte, text string, args ...any) (rows []Row) {
-	err := fileOf(image).query(context.Background(), func(_ context.Context, c *sql.Conn) (err error) {
+// HasRows reports whether a database has a table with rows. Like ReadTables, it evaluates no view of that name.
+func HasRows(m *Image, table string) bool {
+	isTable := len(m.selectRows("SELECT 1 FROM sqlite_master WHERE type = 'table' AND rootpage > 1 AND name = ?", table)) > 0
+	return isTable && len(m.selectRows("SELECT 1 FROM "+quoteName(table)+" NOT INDEXED LIMIT 1")) > 0
+}
+
+// selectRows returns the result of a query, nil if it fails.
+func (m *Image) selectRows(text string, args ...any) (rows []Row) {
+	err := m.query(context.Background(), func(_ context.Context, c *sql.Conn) (err error) {
 		rows, err = query(c, text, args...)
 		return err
 	})

@@ -1,13 +1,13 @@
 // Package sqlite reads what lastwrite needs of the SQLite 3 file format:
 // database headers, write-ahead logs, single pages, and the rows of small
 // databases. Reading executes nothing that a file contains, tolerates
-// damage anywhere, and never puts row content into a message. Checkpointed and
-// Try evaluate constraints and triggers, on a copy in memory and for a limited time.
+// damage anywhere, and never puts row content into a message. Checks, Rebuild and
+// Try evaluate constraints and triggers, on a copy and for a limited time.
 //
 // All numbers in the format are big-endian; only the words that WAL checksums
 // add up may be little-endian, as the WAL header says.
 //
-// Rows of small databases are read by the SQLite library, from a copy in memory.
+// Rows are read by the SQLite library, from a copy in memory or from an Image.
 //
 // The facts come from the SQLite documentation (fileformat2.html) and from
 // sqlite/sqlite: src/btree.c (lockBtree, btreeInitPage, decodeFlags,

@@ -18,8 +18,8 @@ func TestConcurrentChecksSeeTheirOwnPages(t *testing.T) {
 	for range 8 {
 		checks.Go(func() {
 			for range 25 {
-				assert.NoError(t, CheckIntegrity(t.Context(), WritesOf(intact), MaxSize))
-				assert.ErrorIs(t, CheckIntegrity(t.Context(), WritesOf(zeroed), MaxSize), ErrMalformed)
+				assert.NoError(t, CheckIntegrity(t.Context(), NewImage(512, nil), ImageOf(intact).Writes, MaxSize))
+				assert.ErrorIs(t, CheckIntegrity(t.Context(), NewImage(512, nil), ImageOf(zeroed).Writes, MaxSize), ErrMalformed)
 			}
 		})
 	}

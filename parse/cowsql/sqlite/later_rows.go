@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"sort"
+	"sync"
 )
 
 // A page that was written after a gap is exact, as of that write. Any other may be outdated, or may have changed its owner in the gap.
@@ -17,8 +18,9 @@ type Ages map[int64]int
 
 // A mixture is an intact database, and the same with later pages.
 type mixture struct {
-	earlier, latest pages
+	earlier, latest *Image
 	ages            Ages
+	later           spans // the rowids in the later leaves of all tables
 }
 
 // A mixedTable is a table with rowids in a mixture.
@@ -29,7 +31,7 @@ type mixedTable struct {
 	columns       []storedColumn
 
 	leaves []leaf          // that were written after the gap
-	keys   map[int64][]any // see indexKeys
+	keys   map[int64][]any // the entries of its indexes for the rowids in later leaves; nil until they are needed
 }
 
 // A storedColumn has a value in each record.
@@ -71,6 +73,13 @@ func (m *mixture) assignLeaves(tables []*mixedTable) {
 			}
 		}
 	}
+
+	for number := range m.ages {
+		if cells, ok := m.latest.cellsOf(number); ok && len(cells) > 0 {
+			m.later = append(m.later, span{cells[0].RowID, cells[len(cells)-1].RowID})
+		}
+	}
+	m.later = m.later.merged()
 
 	isFree := m.latest.freePages()
 	for _, number := range slices.Sorted(maps.Keys(m.ages)) {
@@ -116,8 +125,12 @@ func (m *mixture) adopt(number int64, tables []*mixedTable) (leaf, *mixedTable) 
 
 // countIndexed counts the rows for which an index of a table has an entry with their values.
 func (m *mixture) countIndexed(t *mixedTable, cells []Cell) (count int) {
+	if t.keys == nil {
+		t.keys = m.indexKeys(t, m.later)
+	}
+
 	for _, c := range cells {
-		key, has := m.indexKeys(t)[c.RowID]
+		key, has := t.keys[c.RowID]
 		if !has {
 			continue
 		}
@@ -133,22 +146,21 @@ func (m *mixture) countIndexed(t *mixedTable, cells []Cell) (count int) {
 	return count
 }
 
-// indexKeys returns an entry of the indexes for each rowid that they have.
-func (m *mixture) indexKeys(t *mixedTable) map[int64][]any {
-	if t.keys == nil {
-		t.keys = map[int64][]any{}
-		for _, root := range t.indexes {
-			m.latest.keysOf(root, t.keys)
-		}
+// indexKeys returns an entry of the indexes for each wanted rowid that they have.
+func (m *mixture) indexKeys(t *mixedTable, wanted spans) map[int64][]any {
+	keys := map[int64][]any{}
+	for _, root := range t.indexes {
+		m.latest.keysOf(root, wanted, keys)
 	}
-	return t.keys
+	return keys
 }
 
 // tableChanges lead from the earlier rows of a table to the later ones.
 type tableChanges struct {
-	removed []int64 // the rows that are gone or replaced
-	written []Cell  // of the latest pages, by their rowids
-	torn    int     // rows of which a part was written only in the gap
+	removed []int64        // the rows that are gone or replaced
+	gone    map[int64]Cell // the first kind, as the earlier pages have them
+	written []Cell         // of the latest pages, by their rowids
+	torn    int            // rows of which a part was written only in the gap
 }
 
 func (m *mixture) changesOf(t *mixedTable) (changes tableChanges) {
@@ -177,13 +189,15 @@ func (m *mixture) changesOf(t *mixedTable) (changes tableChanges) {
 	certain, edges = certain.merged(), edges.merged()
 
 	// Beside the rows of a leaf with an outdated parent, a row is deleted, or has moved to a page of the gap. An index then still has it.
-	old := m.earlier.rowsOf(t.oldRoot)
-	for id := range old {
+	old := m.earlier.rowsOf(t.oldRoot, slices.Concat(certain, edges).merged())
+	keysOfEdges := sync.OnceValue(func() map[int64][]any { return m.indexKeys(t, edges) })
+	changes.gone = map[int64]Cell{}
+	for id, c := range old {
 		if _, isThere := later[id]; isThere {
 			continue
 		}
-		if certain.have(id) || edges.have(id) && m.indexKeys(t)[id] == nil {
-			changes.removed = append(changes.removed, id)
+		if certain.have(id) || edges.have(id) && keysOfEdges()[id] == nil {
+			changes.removed, changes.gone[id] = append(changes.removed, id), c
 		}
 	}
 
@@ -232,8 +246,10 @@ func (all spans) merged() (out spans) {
 	return out
 }
 
-// have needs merged spans.
-func (all spans) have(id int64) bool {
-	at := sort.Search(len(all), func(i int) bool { return all[i].high >= id })
-	return at < len(all) && all[at].low <= id
+// overlap needs merged spans.
+func (all spans) overlap(s span) bool {
+	at := sort.Search(len(all), func(i int) bool { return all[i].high >= s.low })
+	return at < len(all) && all[at].low <= s.high
 }
+
+func (all spans) have(id int64) bool { return all.overlap(span{id, id}) }

@@ -39,3 +39,16 @@ func Load(dump string, pageSize int) (image []byte, err error) {
 	}
 	return serialize(c)
 }
+
+// serialize returns the database of a connection in memory.
+func serialize(c *sql.Conn) (image []byte, err error) {
+	err = c.Raw(func(driver any) (err error) {
+		serializer, ok := driver.(interface{ Serialize() ([]byte, error) })
+		if !ok {
+			return errors.ErrUnsupported
+		}
+		image, err = serializer.Serialize()
+		return err
+	})
+	return image, err
+}

@@ -6,45 +6,40 @@ import (
 	"database/sql"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"strings"
-
-	"modernc.org/sqlite"
-	sqlite3 "modernc.org/sqlite/lib"
 )
 
 // ErrNotRebuilt says that the rows of two states cannot be joined. It omits SQLite's message, which can quote the schema.
 var ErrNotRebuilt = errors.New("the schema has changed since the gap, or has a table without rowids")
 
-// A Rebuilt is an intact database with the rows of a mixture of pages.
+// A Rebuilt is a database with the rows of a mixture of pages. It has not been checked yet.
 type Rebuilt struct {
-	Image    []byte // in the form of Checkpointed
-	TornRows int    // whose later value is incomplete, so that they have the earlier one or are absent
+	Image    *Image
+	TornRows int // whose later value is incomplete, so that they have the earlier one or are absent
 }
 
 // Rebuild gives an intact database the rows of its later pages. latest is that database with those pages. Later rows win a conflict
 // about a unique key, and rows that have lost their parents are dropped.
-func Rebuild(earlier, latest []byte, ages Ages) (r Rebuilt, err error) {
+func Rebuild(earlier, latest *Image, ages Ages) (r Rebuilt, err error) {
 	const utf8 = 1
-	header, damage := ReadHeader(earlier, "", 0)
-	if len(damage) > 0 || header.Usable() != int(header.PageSize) || linkIn(earlier[encodingOffset:]) != utf8 || len(latest) < len(earlier) {
+	first := earlier.Page(1)
+	header, damage := ReadHeader(first, "", 0)
+	isOfOneKind := header.Usable() == latest.PageSize() && latest.Pages() >= earlier.Pages()
+	if len(damage) > 0 || !isOfOneKind || linkIn(first[encodingOffset:]) != utf8 {
 		return r, ErrNotRebuilt
 	}
 
-	m := &mixture{earlier: pages{earlier, int(header.PageSize)}, latest: pages{latest, int(header.PageSize)}, ages: ages}
-	err = onCopy(earlier, func(ctx context.Context, c *sql.Conn) (err error) {
-		if r.TornRows, err = (&rowWriter{ctx, c}).write(m); err != nil {
-			return err
-		}
-		r.Image, err = serialize(c)
+	r.Image = earlier.Clone()
+	err = r.Image.edit(func(ctx context.Context, c *sql.Conn) (err error) {
+		r.TornRows, err = (&rowWriter{ctx, c}).write(&mixture{earlier: earlier, latest: latest, ages: ages})
 		return err
 	})
 	if err != nil {
 		return Rebuilt{}, ErrNotRebuilt
 	}
-
-	r.Image, err = Checkpointed(r.Image, nil)
-	return r, err
+	return r, nil
 }
 
 const encodingOffset = 56
@@ -56,11 +51,11 @@ type schemaObject struct {
 }
 
 // schema returns the objects of a database in the order of their creation.
-func (p pages) schema() (objects []schemaObject) {
+func (m *Image) schema() (objects []schemaObject) {
 	const columns = 5
-	rows := p.rowsOf(1)
+	rows := m.rowsOf(1, spans{{math.MinInt64, math.MaxInt64}})
 	for _, id := range slices.Sorted(maps.Keys(rows)) {
-		if values := decodeRecord(p.recordOf(rows[id])); len(values) == columns {
+		if values := decodeRecord(m.recordOf(rows[id])); len(values) == columns {
 			var o schemaObject
 			o.kind, _ = values[0].(string)
 			o.name, _ = values[1].(string)
@@ -73,7 +68,7 @@ func (p pages) schema() (objects []schemaObject) {
 	return objects
 }
 
-// A rowWriter changes a copy of the earlier database in memory.
+// A rowWriter changes a copy of the earlier database.
 type rowWriter struct {
 	ctx  context.Context
 	conn *sql.Conn
@@ -85,10 +80,6 @@ func (w *rowWriter) exec(statement string, args ...any) error {
 }
 
 func (w *rowWriter) write(m *mixture) (torn int, err error) {
-	// A definition from the evidence can have a second statement. Without ATTACH, none reaches a file.
-	if _, err := sqlite.Limit(w.conn, sqlite3.SQLITE_LIMIT_ATTACHED, 0); err != nil {
-		return 0, err
-	}
 	if err := w.exec("PRAGMA query_only(0); PRAGMA ignore_check_constraints(1); PRAGMA foreign_keys(0); BEGIN"); err != nil {
 		return 0, err
 	}
@@ -107,7 +98,7 @@ func (w *rowWriter) write(m *mixture) (torn int, err error) {
 	for _, t := range tables {
 		changes := m.changesOf(t)
 		refused, err := w.apply(t, changes, m.latest)
-		if err != nil {
+		if err := cmp.Or(err, w.keepLastRevisions(t, changes.gone, m)); err != nil {
 			return 0, err
 		}
 		torn += changes.torn + refused
@@ -193,7 +184,7 @@ func (w *rowWriter) columnsOf(table string) (columns []storedColumn, err error) 
 }
 
 // apply removes all rows first, so that two of them can exchange a unique key. It counts those that the table refuses.
-func (w *rowWriter) apply(t *mixedTable, changes tableChanges, latest pages) (refused int, err error) {
+func (w *rowWriter) apply(t *mixedTable, changes tableChanges, latest *Image) (refused int, err error) {
 	for _, id := range changes.removed {
 		if err := w.remove(t.name, id); err != nil {
 			return 0, err
@@ -201,20 +192,22 @@ func (w *rowWriter) apply(t *mixedTable, changes tableChanges, latest pages) (re
 	}
 
 	for _, c := range changes.written {
-		values := decodeRecord(latest.recordOf(c))
-		names, args := []string{RowID}, []any{c.RowID}
-		for i, value := range values {
-			if column := t.columns[i]; !column.isRowID && !column.isGenerated {
-				names, args = append(names, quoteName(column.name)), append(args, value)
-			}
-		}
-
-		insert := "INSERT OR REPLACE INTO " + quoteName(t.name) + " (" + strings.Join(names, ", ") + ") VALUES (?" + strings.Repeat(", ?", len(args)-1) + ")"
-		if values == nil || w.exec(insert, args...) != nil {
+		if values := decodeRecord(latest.recordOf(c)); values == nil || w.insert(t, c.RowID, values) != nil {
 			refused++
 		}
 	}
 	return refused, w.ctx.Err()
+}
+
+// insert replaces each row that has one of the new one's unique keys.
+func (w *rowWriter) insert(t *mixedTable, id int64, values []any) error {
+	names, args := []string{RowID}, []any{id}
+	for i, value := range values[:min(len(values), len(t.columns))] {
+		if column := t.columns[i]; !column.isRowID && !column.isGenerated {
+			names, args = append(names, quoteName(column.name)), append(args, value)
+		}
+	}
+	return w.exec("INSERT OR REPLACE INTO "+quoteName(t.name)+" ("+strings.Join(names, ", ")+") VALUES (?"+strings.Repeat(", ?", len(args)-1)+")", args...)
 }
 
 func (w *rowWriter) remove(table string, id int64) error {

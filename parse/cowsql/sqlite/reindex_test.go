@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -27,24 +26,23 @@ func indexedDatabase(t testing.TB) []byte {
 
 func TestReindexed(t *testing.T) {
 	intact := indexedDatabase(t)
-	without := func(number int64) []byte {
-		file := pages{slices.Clone(intact), 512}
-		clear(file.page(number))
-		return file.image
+	without := func(number uint64) *Image {
+		file := ImageOf(intact)
+		file.Put(number, make([]byte, 512))
+		return file
 	}
 
 	rebuilt, err := Reindexed(without(3))
 	require.NoError(t, err)
-	tables, _ := ReadTables("", rebuilt, nil, "t")
-	assert.Len(t, tables["t"], 100)
+	assert.Len(t, rebuilt.selectRows("SELECT name FROM t"), 100)
 
 	_, err = Reindexed(without(2))
 	assert.ErrorIs(t, err, ErrMalformed)
 }
 
 func TestSequenceIn(t *testing.T) {
-	image := indexedDatabase(t)
-	page := pages{image, 512}.page(int64(SequencePage(image)))
+	image := ImageOf(indexedDatabase(t))
+	page := image.Page(int64(SequencePage(image)))
 	assert.Equal(t, map[string]int64{"t": 100}, SequenceIn(page))
 	assert.Nil(t, SequenceIn(make([]byte, 512)))
 }
@@ -53,8 +51,8 @@ func FuzzReindexed(f *testing.F) {
 	f.Add(indexedDatabase(f))
 	f.Fuzz(func(t *testing.T, image []byte) {
 		SequenceIn(image)
-		if rebuilt, err := Reindexed(image); err == nil {
-			_, err := Checkpointed(rebuilt, nil)
+		if rebuilt, err := Reindexed(ImageOf(image)); err == nil {
+			_, err := rebuilt.Checked()
 			assert.NoError(t, err)
 		}
 	})
@@ -68,8 +66,8 @@ func FuzzRebuild(f *testing.F) {
 		for number := range len(latest) / 512 {
 			ages[int64(number+1)] = 1 + number%3
 		}
-		if r, err := Rebuild(intact, latest, ages); err == nil {
-			_, err := Checkpointed(r.Image, nil)
+		if r, err := Rebuild(ImageOf(intact), ImageOf(latest), ages); err == nil {
+			_, err := r.Image.Checked()
 			assert.NoError(t, err)
 		}
 	})

@@ -68,26 +68,36 @@ func ReadTables(name string, main, wal []byte, tables ...string) (map[string][]R
 // withWAL returns a copy of a database with the committed pages of its WAL.
 func withWAL(name string, main, wal []byte) ([]byte, []parse.Damage) {
 	image := bytes.Clone(main)
-	if len(wal) == 0 {
-		return image, nil
-	}
-	pending := map[uint32][]byte{}
-	w, _ := ReadWAL(bytes.NewReader(wal), name+"-wal", 0, int64(len(wal)), func(f Frame, page []byte) error { // reading memory does not fail
-		pending[f.Page] = bytes.Clone(page)
-		size := int64(f.Commit) * int64(len(page))
-		if size == 0 || size > MaxSize {
-			return nil
+	damage := eachCommit(name, wal, func(pages map[uint32][]byte, count uint32, pageSize int) {
+		size := int64(count) * int64(pageSize)
+		if size > MaxSize {
+			return
 		}
 		image = append(image, make([]byte, max(0, size-int64(len(image))))...)[:size]
-		for number, page := range pending {
-			if at := int64(number-1) * int64(len(page)); number > 0 && at < size {
+		for number, page := range pages {
+			if at := int64(number-1) * int64(pageSize); number > 0 && at < size {
 				copy(image[at:], page)
 			}
 		}
-		clear(pending)
+	})
+	return image, damage
+}
+
+// eachCommit calls commit for each transaction of a WAL, with its pages and the number of pages that the database then has.
+func eachCommit(name string, wal []byte, commit func(pages map[uint32][]byte, count uint32, pageSize int)) []parse.Damage {
+	if len(wal) == 0 {
+		return nil
+	}
+
+	pending := map[uint32][]byte{}
+	w, _ := ReadWAL(bytes.NewReader(wal), name+"-wal", 0, int64(len(wal)), func(f Frame, page []byte) error { // reading memory does not fail
+		if pending[f.Page] = bytes.Clone(page); f.Commit > 0 {
+			commit(pending, f.Commit, len(page))
+			clear(pending)
+		}
 		return nil
 	})
-	return image, w.Damage
+	return w.Damage
 }
 
 // untrustedOptions are those of every connection to a database from the evidence.

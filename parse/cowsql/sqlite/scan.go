@@ -16,14 +16,14 @@ const minCellSize = 4
 
 // Scan calls visit for every row of the ordinary tables of a database. It continues with the next table after damage,
 // and returns all errors. Like ReadTables it evaluates nothing of the schema.
-func Scan(image []byte, visit func(table string, row Row), skipped ...string) error {
-	if len(image) < HeaderSize {
+func Scan(m *Image, visit func(table string, row Row), skipped ...string) error {
+	if m.Pages() == 0 {
 		return errors.New("there is no database")
 	}
-	return fileOf(image).query(context.Background(), func(ctx context.Context, c *sql.Conn) error {
+	return m.query(context.Background(), func(ctx context.Context, c *sql.Conn) error {
 		tables, err := query(c, "SELECT +name AS name FROM sqlite_master WHERE type = 'table' AND rootpage > 1")
 		errs := []error{err}
-		rowsLeft := len(image) / minCellSize // damaged pages can form a cycle
+		rowsLeft := m.Size() / minCellSize // damaged pages can form a cycle
 		for _, t := range tables {
 			table, _ := t["name"].(string)
 			if slices.Contains(skipped, table) {

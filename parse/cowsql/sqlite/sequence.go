@@ -2,8 +2,8 @@ package sqlite
 
 // SequencePage returns the root page of sqlite_sequence, in which SQLite keeps the last id of each table with AUTOINCREMENT.
 // It is 0 if the database has no such table, or cannot be read.
-func SequencePage(image []byte) uint64 {
-	for _, row := range queryImage(image, "SELECT rootpage FROM sqlite_master WHERE type = 'table' AND name = 'sqlite_sequence'") {
+func SequencePage(m *Image) uint64 {
+	for _, row := range m.selectRows("SELECT rootpage FROM sqlite_master WHERE type = 'table' AND name = 'sqlite_sequence'") {
 		if number, _ := row["rootpage"].(int64); number > 1 {
 			return uint64(number)
 		}

@@ -13,17 +13,15 @@ import (
 // earlier one. It gives the same sequence each time, and may reuse the memory of a page.
 type Writes func(put func(number uint64, page []byte)) error
 
-// WritesOf returns the pages of a database in memory.
-func WritesOf(image []byte) Writes {
-	return func(put func(uint64, []byte)) error {
-		header, _ := ReadHeader(image, "", 0) // without a page size there are no pages
-		size := int(header.PageSize)
-		for at := 0; size > 0 && at+size <= len(image); at += size {
-			put(uint64(at/size+1), image[at:at+size])
-		}
-		return nil
-	}
+// Pages are a Writes or an Image.
+type Pages interface {
+	// each is a Writes that need only read page 1 and those that begin with a byte. The others may be nil.
+	each(kind byte, put func(number uint64, page []byte)) error
 }
+
+const anyKind = 0
+
+func (w Writes) each(_ byte, put func(uint64, []byte)) error { return w(put) }
 
 // A Cell is the part of a row that its leaf page holds. It is valid only during the call that receives it.
 type Cell struct {
@@ -41,9 +39,9 @@ var ErrNoTable = errors.New("no such table")
 // StreamTable calls visit for every row of a table with rowids, in no order, and returns the size of the database in bytes.
 // It passes over the pages twice and keeps only the structure of the tree, so the database may be larger than the memory.
 // After damage it visits all other rows, and returns an error. The format is that of https://sqlite.org/fileformat2.html.
-func StreamTable(writes Writes, table string, visit func(Cell)) (size int64, err error) {
+func StreamTable(pages Pages, table string, visit func(Cell)) (size int64, err error) {
 	tree := &outline{versions: map[uint64]uint32{}, children: map[uint64][]uint32{}}
-	if err := writes(tree.put); err != nil {
+	if err := pages.each(tableInteriorType, tree.put); err != nil {
 		return 0, err
 	}
 	header, _ := ReadHeader(tree.first, "", 0) // only its sizes matter
@@ -53,7 +51,7 @@ func StreamTable(writes Writes, table string, visit func(Cell)) (size int64, err
 	}
 
 	leaves, damaged := tree.leavesOf(root)
-	err = writes(func(number uint64, page []byte) {
+	err = pages.each(tableLeafType, func(number uint64, page []byte) {
 		if _, isLeaf := leaves[number]; !isLeaf {
 			return
 		}

@@ -27,7 +27,7 @@ func streamedDatabase(t testing.TB, more string) []byte {
 	return image
 }
 
-func streamed(writes Writes) (rows map[int64]string, err error) {
+func streamed(writes Pages) (rows map[int64]string, err error) {
 	rows = map[int64]string{}
 	_, err = StreamTable(writes, "t", func(c Cell) { rows[c.RowID] += fmt.Sprintf("%s %v", c.Value("name"), c.Value("n")) })
 	return rows, err
@@ -36,16 +36,18 @@ func streamed(writes Writes) (rows map[int64]string, err error) {
 func TestStreamTableAgreesWithSQLite(t *testing.T) {
 	earlier, later := streamedDatabase(t, ""), streamedDatabase(t, "DELETE FROM t WHERE id > 400; UPDATE t SET name = 'new' WHERE id % 7 = 0")
 	want := map[int64]string{}
-	require.NoError(t, Scan(later, func(_ string, row Row) { want[row[RowID].(int64)] = fmt.Sprintf("%s %v", row["name"], row["n"]) }))
+	require.NoError(t, Scan(ImageOf(later), func(_ string, row Row) { want[row[RowID].(int64)] = fmt.Sprintf("%s %v", row["name"], row["n"]) }))
 
-	got, err := streamed(func(put func(uint64, []byte)) error { return errors.Join(WritesOf(earlier)(put), WritesOf(later)(put)) })
+	got, err := streamed(Writes(func(put func(uint64, []byte)) error {
+		return errors.Join(ImageOf(earlier).Writes(put), ImageOf(later).Writes(put))
+	}))
 	require.NoError(t, err)
 	assert.Equal(t, want, got)
 }
 
 func TestStreamTableReportsMissingPages(t *testing.T) {
 	image := streamedDatabase(t, "")
-	rows, err := streamed(WritesOf(image[:len(image)*9/10]))
+	rows, err := streamed(ImageOf(image[:len(image)*9/10]))
 	assert.Error(t, err)
 	assert.NotEmpty(t, rows)
 }
@@ -53,7 +55,7 @@ func TestStreamTableReportsMissingPages(t *testing.T) {
 func FuzzStreamTable(f *testing.F) {
 	f.Add(streamedDatabase(f, "DELETE FROM t WHERE id > 30; VACUUM"))
 	f.Fuzz(func(t *testing.T, image []byte) {
-		rows, _ := streamed(WritesOf(image)) // damage is expected
+		rows, _ := streamed(ImageOf(image)) // damage is expected
 		assert.LessOrEqual(t, len(rows), len(image))
 	})
 }

@@ -23,10 +23,14 @@ func headerAt(number int64) int {
 }
 
 // nodeAt returns a page of a tree. ok is false if its structure is not that of one.
-func (p pages) nodeAt(number int64) (page []byte, n node, ok bool) {
-	page = p.page(number)
+func (m *Image) nodeAt(number int64) (page []byte, n node, ok bool) {
+	if !m.has(number) {
+		return nil, node{}, false
+	}
+
+	page = m.Page(number)
 	check := pageCheck{page: page, usable: len(page)}
-	if page == nil || check.tree(headerAt(number)) != nil {
+	if check.tree(headerAt(number)) != nil {
 		return nil, node{}, false
 	}
 	n, _ = check.readNode(headerAt(number)) // the check has read it
@@ -40,18 +44,24 @@ func (n *node) cellAt(page []byte, i int) []byte {
 
 func linkIn(b []byte) int64 { return int64(binary.BigEndian.Uint32(b)) }
 
-// leavesOf returns the intact leaves below the root of a table.
-func (p pages) leavesOf(root int64) (leaves []leaf) {
+// leavesOf returns the leaves below the root of a table. It does not read them, so they may be damaged.
+func (m *Image) leavesOf(root int64) (leaves []leaf) {
 	isSeen := map[int64]bool{}
 	for pending := []leaf{{number: root, low: math.MinInt64, high: math.MaxInt64}}; len(pending) > 0; {
 		l := pending[len(pending)-1]
 		pending = pending[:len(pending)-1]
-		page, n, ok := p.nodeAt(l.number)
-		if !ok || !n.table() || isSeen[l.number] {
+		if isSeen[l.number] {
 			continue
 		}
-
 		isSeen[l.number] = true
+
+		page, n, ok := []byte(nil), node{kind: tableLeaf}, true
+		if m.kindOf(l.number) != tableLeaf {
+			page, n, ok = m.nodeAt(l.number)
+		}
+		if !ok || !n.table() {
+			continue
+		}
 		if n.leaf() {
 			leaves = append(leaves, l)
 			continue
@@ -70,8 +80,8 @@ func (p pages) leavesOf(root int64) (leaves []leaf) {
 }
 
 // cellsOf returns the rows in a leaf of a table. ok is false for any other page.
-func (p pages) cellsOf(number int64) (cells []Cell, ok bool) {
-	page, _, ok := p.nodeAt(number)
+func (m *Image) cellsOf(number int64) (cells []Cell, ok bool) {
+	page, _, ok := m.nodeAt(number)
 	ok = ok && eachCell(page, headerAt(number), len(page), func(c Cell) { cells = append(cells, c) })
 	for i := 1; ok && i < len(cells); i++ {
 		ok = cells[i-1].RowID < cells[i].RowID
@@ -79,11 +89,14 @@ func (p pages) cellsOf(number int64) (cells []Cell, ok bool) {
 	return cells, ok
 }
 
-// rowsOf returns the rows in the intact leaves of a table.
-func (p pages) rowsOf(root int64) map[int64]Cell {
+// rowsOf returns the rows in those intact leaves of a table that can have some of the wanted rowids.
+func (m *Image) rowsOf(root int64, wanted spans) map[int64]Cell {
 	rows := map[int64]Cell{}
-	for _, l := range p.leavesOf(root) {
-		cells, _ := p.cellsOf(l.number) // those that can be read have to do
+	for _, l := range m.leavesOf(root) {
+		if !wanted.overlap(span{l.low, l.high}) {
+			continue
+		}
+		cells, _ := m.cellsOf(l.number) // those that can be read have to do
 		for _, c := range cells {
 			rows[c.RowID] = c
 		}
@@ -92,11 +105,11 @@ func (p pages) rowsOf(root int64) map[int64]Cell {
 }
 
 // chainOf returns the overflow pages of a row. ok is false unless they end with it.
-func (p pages) chainOf(c Cell) (chain []int64, ok bool) {
+func (m *Image) chainOf(c Cell) (chain []int64, ok bool) {
 	next := c.overflow
-	for rest := c.Size - int64(len(c.Local)); rest > 0; rest -= int64(p.size - 4) {
-		page := p.page(next)
-		if page == nil || len(chain) == len(p.image)/p.size { // damaged pages can form a cycle
+	for rest := c.Size - int64(len(c.Local)); rest > 0; rest -= int64(m.PageSize() - 4) {
+		page := m.Page(next)
+		if page == nil || len(chain) == len(m.slots) { // damaged pages can form a cycle
 			return nil, false
 		}
 		chain, next = append(chain, next), linkIn(page)
@@ -105,26 +118,26 @@ func (p pages) chainOf(c Cell) (chain []int64, ok bool) {
 }
 
 // recordOf returns the bytes of a row, nil if its overflow pages are damaged.
-func (p pages) recordOf(c Cell) []byte {
-	chain, ok := p.chainOf(c)
+func (m *Image) recordOf(c Cell) []byte {
+	chain, ok := m.chainOf(c)
 	if !ok {
 		return nil
 	}
 
 	record := slices.Clone(c.Local)
 	for _, number := range chain {
-		record = append(record, p.page(number)[4:]...)
+		record = append(record, m.Page(number)[4:]...)
 	}
 	return record[:c.Size]
 }
 
-// keysOf adds the entries in the intact pages of an index to keys, by their rowids. It leaves out those with overflow pages.
-func (p pages) keysOf(root int64, keys map[int64][]any) {
+// keysOf adds the entries in the intact pages of an index to keys, by their wanted rowids. It leaves out those with overflow pages.
+func (m *Image) keysOf(root int64, wanted spans, keys map[int64][]any) {
 	isSeen := map[int64]bool{}
 	for pending := []int64{root}; len(pending) > 0; {
 		number := pending[len(pending)-1]
 		pending = pending[:len(pending)-1]
-		page, n, ok := p.nodeAt(number)
+		page, n, ok := m.nodeAt(number)
 		if !ok || n.table() || isSeen[number] {
 			continue
 		}
@@ -138,12 +151,12 @@ func (p pages) keysOf(root int64, keys map[int64][]any) {
 			if !n.leaf() {
 				pending, cell = append(pending, linkIn(cell)), cell[4:]
 			}
-			addKey(keys, cell, p.size)
+			addKey(keys, wanted, cell, m.PageSize())
 		}
 	}
 }
 
-func addKey(keys map[int64][]any, cell []byte, usable int) {
+func addKey(keys map[int64][]any, wanted spans, cell []byte, usable int) {
 	size, rest, _ := cutVarint(cell) // the check of its page has read it
 	if size < 0 || size > int64(min(len(rest), (usable-12)*64/255-23)) {
 		return
@@ -153,7 +166,7 @@ func addKey(keys map[int64][]any, cell []byte, usable int) {
 	if len(values) == 0 {
 		return
 	}
-	if id, ok := values[len(values)-1].(int64); ok {
+	if id, ok := values[len(values)-1].(int64); ok && wanted.have(id) {
 		keys[id] = values[:len(values)-1]
 	}
 }

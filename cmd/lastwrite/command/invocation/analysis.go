@@ -15,6 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/analysis/conclude"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -94,6 +95,7 @@ func Analyse(ctx context.Context, env Env, args []Argument, o *InputOptions) (_ 
 			Names: o.Names, Omitted: a.Choice.Omitted, Target: target, SkipsTable: o.SkipsTable, Onto: o.restoreTargets(),
 			Members: o.Members, Addresses: o.Addresses, Uncollected: a.FailedTargets(), Database: database, ReadReplay: handback.Reader(ctx),
 			Rows: o.RowUse.reader(ctx, env), SkipsWriteSets: o.SkipsWriteSets, PageBudget: o.pageBudget(), Earlier: o.Earlier.PositionsInOutage(),
+			TempFile: source.NewTempFile,
 		})
 	}
 	if o.BeforeAnalysis != nil {

@@ -98,9 +98,8 @@ func (a *Analysis) OpenFiles(ctx context.Context, env Env, command string, steps
 // canSupplyDatabase reports whether a plan needs the rows of a database, and the unopened archives of "collect --data" have them.
 func (a *Analysis) canSupplyDatabase(result *pipeline.Result) bool {
 	plans := analyze.Gather(result.Clusters, func(c analyze.Cluster) []analyze.Plan { return c.Plans })
-	isPlaceholder := func(p analyze.Part) bool { return p.Node == "" && p.Data == nil }
 	needsRows := slices.ContainsFunc(plans, func(p analyze.Plan) bool {
-		return p.EmbedsDatabase && slices.ContainsFunc(partsOf(p.Steps), isPlaceholder)
+		return p.EmbedsDatabase && slices.ContainsFunc(partsOf(p.Steps), analyze.Part.IsPlaceholder)
 	})
 	return needsRows && a.Subject().BundleWithoutData(nil) == nil
 }

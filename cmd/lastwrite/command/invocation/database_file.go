@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/internal/rows/rebuild"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/compression"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlitedump"
@@ -77,36 +78,52 @@ func readUpTo(path string, size int64) ([]byte, error) {
 
 // readOneDatabase reads a file with the WAL next to it.
 func readOneDatabase(path string) (*analyze.DatabaseFile, error) {
-	const tooLarge = sqlite.MaxSize + 1 // the analysis refuses such a file
-	main, err := readUpTo(path, tooLarge)
+	main, err := openDatabase(path)
 	if err != nil {
 		return nil, err
 	}
-	if compression.Of(main) != "" {
-		content, err := compression.RemoveFrom(main)
-		if err == nil {
-			main, err = io.ReadAll(io.LimitReader(content, tooLarge))
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
-	}
 
 	f := &analyze.DatabaseFile{Name: filepath.Base(path), Main: main}
-	if sqlitedump.Recognize(main[:min(len(main), 4096)]) {
-		if f.Main, err = loadDump(main); err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
-		return f, nil
-	}
-
-	if f.WAL, err = readUpTo(path+"-wal", tooLarge); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if f.WAL, err = readUpTo(path+"-wal", sqlite.MaxSize+1); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
+	} else if len(f.WAL) > sqlite.MaxSize {
+		return nil, fmt.Errorf("%s-wal is larger than %s; open and close the database with sqlite3 first", path, prose.Size(sqlite.MaxSize))
 	}
 	if journal, err := os.Stat(path + "-journal"); err == nil && journal.Size() > 0 {
 		return nil, fmt.Errorf("%s has an unfinished transaction; open and close it with sqlite3 first", path)
 	}
 	return f, nil
+}
+
+// openDatabase leaves an ordinary SQLite file open, so that it may be larger than the memory. It reads all other forms.
+func openDatabase(path string) (*io.SectionReader, error) {
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && isSQLiteFile(path) {
+		file, err := os.Open(path)
+		return io.NewSectionReader(file, 0, info.Size()), err
+	}
+
+	main, err := readUpTo(path, sqlite.MaxSize+1)
+	if err != nil {
+		return nil, err
+	}
+	if compression.Of(main) != "" {
+		var content io.Reader
+		if content, err = compression.RemoveFrom(main); err == nil {
+			main, err = io.ReadAll(io.LimitReader(content, sqlite.MaxSize+1))
+		}
+	}
+
+	switch {
+	case err != nil:
+	case len(main) > sqlite.MaxSize:
+		err = fmt.Errorf("it is larger than %s; pass it as an uncompressed SQLite file", prose.Size(sqlite.MaxSize))
+	case sqlitedump.Recognize(main[:min(len(main), 4096)]):
+		main, err = loadDump(main)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return io.NewSectionReader(bytes.NewReader(main), 0, int64(len(main))), nil
 }
 
 func loadDump(text []byte) ([]byte, error) {

@@ -2,6 +2,7 @@ package invocation
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,12 +11,19 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 const incusDump = "PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n" +
 	"CREATE TABLE schema (\n    id INTEGER PRIMARY KEY AUTOINCREMENT NOT NULL,\n    version INTEGER NOT NULL,\n    updated_at DATETIME NOT NULL\n);\n" +
 	"INSERT INTO schema VALUES(1,73,1767225600);\n"
+
+func contentOf(t *testing.T, f *analyze.DatabaseFile) []byte {
+	content, err := io.ReadAll(f.Main)
+	require.NoError(t, err)
+	return content
+}
 
 func TestTheDatabaseMayBeADump(t *testing.T) {
 	dir := t.TempDir()
@@ -26,7 +34,7 @@ func TestTheDatabaseMayBeADump(t *testing.T) {
 		if err != nil {
 			return nil, err
 		}
-		return sqlite.Checkpointed(f.Main, nil)
+		return sqlite.Checkpointed(contentOf(t, f), nil)
 	}
 
 	image, err := read(incusDump + "COMMIT;\n")
@@ -61,6 +69,6 @@ func TestTheDatabaseMayBeTheOutputOfExtract(t *testing.T) {
 	f, err := readDatabaseFile(dir)
 	require.NoError(t, err)
 	assert.Len(t, f.Files, 2)
-	assert.Equal(t, image, f.Files["demo"].Main)
-	assert.Equal(t, image, f.Files["a b"].Main)
+	assert.Equal(t, image, contentOf(t, f.Files["demo"]))
+	assert.Equal(t, image, contentOf(t, f.Files["a b"]))
 }

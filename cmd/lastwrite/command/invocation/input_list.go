@@ -94,7 +94,7 @@ func (a *Analysis) openInputs(ctx context.Context, env Env, o *InputOptions) err
 			ComparedBytes: backups.SmallHistory,
 			Names:         lists.Where(append(slices.Clip(o.Names), o.Choose), func(name string) bool { return name != "" }),
 		},
-		Texts: o.Texts, Check: analyze.Options{Deep: o.ChecksBackups},
+		Texts: o.Texts, Check: analyze.Options{Deep: o.ChecksBackups, TempFile: source.NewTempFile},
 	}
 	if start := time.Now(); env.Root != "" {
 		request.IsBeingWritten = func(path string) bool { return activity.IsBeingWritten(ctx, path, start, env.Processes) }
