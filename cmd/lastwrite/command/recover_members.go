@@ -23,7 +23,8 @@ func bystanders(c *analyze.Cluster, p *analyze.Plan, lost []string) (out []analy
 	sites := script.Sites(p)
 	for _, n := range c.Nodes {
 		hasSteps := slices.ContainsFunc(sites, func(s analyze.Site) bool { return s.Node == n.Name })
-		if hasSteps || n.Member == "no" || c.IsSourceOnly(n) || slices.Contains(lost, n.Name) {
+		hasNoHost := c.IsSourceOnly(n) || c.IsSingleServer() && n.BackupSet != nil
+		if hasSteps || n.Member == "no" || hasNoHost || slices.Contains(lost, n.Name) {
 			continue
 		}
 		if s, ok := answer.SiteLike(n, sites[0]); ok {

@@ -2,6 +2,7 @@ package command_test
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -133,4 +134,21 @@ func TestTheFoldersOfIncusArePartOfItsBackup(t *testing.T) {
 
 	_, out, _ := raftRun(t, nil, "verify", "--backup", f.path("."))
 	assert.Contains(t, out, "not backups: notes.")
+}
+
+func TestTheRestoreOfOneServerHasOneHost(t *testing.T) {
+	fixtures.FullTier(t)
+	f := folder{t, t.TempDir()}
+	f.adopt(fixtures.Field(t, "cowsql", "incus-standalone-one-bit").Node(t, "server1").Path, "nightly")
+	f.tarball("nightly")
+	f.remove("nightly")
+	f.write("nightly.sql", []byte("PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\nCREATE TABLE schema (\n"+
+		"    id INTEGER PRIMARY KEY AUTOINCREMENT NOT NULL,\n    version INTEGER NOT NULL,\n    updated_at DATETIME NOT NULL\n);\n"+
+		"INSERT INTO schema VALUES(1,73,1767225600);\nCOMMIT;\n"))
+
+	script := filepath.Join(t.TempDir(), "recover.sh")
+	_, output := f.run(nil, "restore", f.dir, "-o", script)
+	text, err := os.ReadFile(script)
+	require.NoError(t, err, output)
+	assert.Contains(t, string(text), "\nall_nodes='1'\n")
 }

@@ -51,7 +51,7 @@ type Choice struct {
 	LoneArchive string
 	// BundledUntil is the --until with which a bundle was made.
 	BundledUntil string
-	// Backups are the names of all that ForRecovery has seen, the newest first, whether it has read them or not.
+	// Backups are the names of all that ForRecovery has seen, the newest first, whether it has read them or not. Dumps of Incus are none.
 	Backups []string
 
 	folder *backups.Folder   // nil in the zero value

@@ -28,7 +28,8 @@ func ForRecovery(ctx context.Context, list *pathlist.List, r Request) (*Choice, 
 		return needsNoVerdict || c.verifier.Verify(ctx, b) && c.isUsable(ctx, b)
 	})
 	f.Account(ctx)
-	c.Backups = lists.Map(f.NewestFirst(), func(b *backups.Backup) string { return b.Name })
+	restorable := lists.Where(f.NewestFirst(), func(b *backups.Backup) bool { return !b.IsOfIncus }) // only --database takes such a dump
+	c.Backups = lists.Map(restorable, func(b *backups.Backup) string { return b.Name })
 	if len(f.Backups) > 0 && f.Backups[0].HasDataFiles() { // also the only one: the analysis does not read its pages
 		c.verifier.Verify(ctx, f.Backups[0])
 	}

@@ -80,6 +80,11 @@ refuse_plan() {
 		give_up_node "The server of $self went down during the joint start"
 	fi
 #[end]
+#[if raft_log]
+	if [ "$all_nodes.$seen.$analyzed$stage" = 1.serving. ]; then # only a restore knows no file of its host
+		stop 4 "Nothing was done: the server is up. To replace its data with the backup, stop it yourself, and run this script again."
+	fi
+#[end]
 	[ "$node_state" != changed ] || require_access #[hosts]
 	replan "$(describe_refusal)"
 }
