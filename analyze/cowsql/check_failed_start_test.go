@@ -98,7 +98,7 @@ func TestComputedPatchNeedsNoSearchForTheCause(t *testing.T) {
 }
 
 func TestAFailedBootstrapHasRemovedItsOwnCause(t *testing.T) {
-	c := judge(t, withFailedStart(standalone(t), "Failed to start cowsql server: raft_bootstrap(): "))
+	c := judge(t, withFailedStart(withRows(t, standalone(t), startupRows), "Failed to start cowsql server: raft_bootstrap(): "))
 	assert.Equal(t, "start", c.Plans[0].ID)
 	assert.False(t, slices.ContainsFunc(c.Plans[0].Commands, func(x analyze.Command) bool { return x.Task() != "" }), allCommands(c.Plans[0]))
 }

@@ -194,7 +194,8 @@ func draftFromFound(g *state.Group, id string, w *state.Member, found state.Foun
 	}
 
 	if found.IsRebuilt {
-		p.Doubts = append(p.Doubts, "entries are missing, so the database is rebuilt from its readable rows, and some may be outdated or absent")
+		p.Doubts = append(p.Doubts, "entries are missing, so the database is rebuilt from its readable rows, and some may be outdated or absent"+
+			prose.If(found.AbsentInstances > 0, ", among them up to %s", prose.Count(found.AbsentInstances, "new instance")))
 	} else if !found.IsProven {
 		p.Doubts = append(p.Doubts, "entries are missing, and their changes may be too, although the database passes SQLite's checks"+
 			prose.If(found.IsReindexed, " with rebuilt indexes"))

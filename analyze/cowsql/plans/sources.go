@@ -160,7 +160,8 @@ func (s *Source) hasWritesOf(other *Source) bool {
 		return true
 	case own.Origin == 0:
 		return s.continuesLogOf(other)
-	case fork == 0 && (s.isServing() || other.isServing()): // the files of a running server are a lower bound
+	case fork == 0 && (s.isServing() && !other.IsLeftover(hostlayout.SetAside) || other.isServing()):
+		// The files of a running server are a lower bound. But it has not continued from what a recovery has replaced.
 		return s.isServing()
 	case len(state.TablesAhead(theirs.LastIDs, own.LastIDs)) > 0:
 		return false
@@ -231,7 +232,8 @@ func (server *singleServer) isRetired(s *Source) bool {
 	switch {
 	case s == current || !isInUse:
 		return false
-	case s.IsLeftover(hostlayout.SetAside) && s.isSameDatabaseAs(current): // the recovery has installed its replacement
+	case s.IsLeftover(hostlayout.SetAside) && (s.isSameDatabaseAs(current) || slices.ContainsFunc(current.Pairs, (*ondisk.Snapshot).IsImported)):
+		// The recovery has installed its replacement.
 		return true
 	case s.isUsable() && s.Supersedes(current):
 		return false

@@ -21,7 +21,7 @@ func (m *Model) borrowRuns(log *overlay.Log, h *ondisk.History, donors []*Model,
 	}
 
 	for i, donor := range donors {
-		if donor.Kept || hasPartialFrames(donor.Log) || !isOneHistory(h, donor.Log) {
+		if donor.Kept || hasPartialFrames(donor.Log) || !m.sharesHistory(h, donor) {
 			continue
 		}
 

@@ -34,6 +34,8 @@ type FoundState struct {
 	Sum        uint64                `json:"sum"`               // its ContentSum
 	Holds      []analyze.ObjectCount `json:"holds,omitempty"`
 
+	AbsentInstances int `json:"absent_instances,omitempty"` // with IsRebuilt: see absentInstances
+
 	Inputs *StateInputs `json:"inputs,omitempty"` // nil in bundles before 0.39.0
 
 	Databases []Database            `json:"-"`
@@ -291,7 +293,7 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAl
 	}
 
 	for _, holder := range append([]*Model{m}, donors...) {
-		hasSameIndexes := holder == m || isOneHistory(h, holder.Log)
+		hasSameIndexes := holder == m || m.sharesHistory(h, holder)
 		history := holder.Log
 		if holder == m {
 			history = h
@@ -323,10 +325,21 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAl
 	return bases, nil
 }
 
-// isOneHistory reports whether two logs have enough equal entries, and no others, to give an index the same meaning.
-func isOneHistory(a, b *ondisk.History) bool {
-	r := Compare(a, b)
-	return r.Commands >= provenCommands && len(r.Diffs) == 0
+// sharesHistory reports whether a log of m and that of a donor give an index the same meaning. They must have no different entries,
+// and enough equal ones or an equal snapshot.
+func (m *Model) sharesHistory(h *ondisk.History, donor *Model) bool {
+	hasTwin := func(own SnapshotView) bool {
+		return slices.ContainsFunc(donor.baseSnapshots(donor.Log), func(s SnapshotView) bool { return areEqualSnapshots(own, s) })
+	}
+	r := Compare(h, donor.Log)
+	return len(r.Diffs) == 0 && (r.Commands >= provenCommands || r.Commands == 0 && slices.ContainsFunc(m.baseSnapshots(h), hasTwin))
+}
+
+func areEqualSnapshots(a, b SnapshotView) bool {
+	hasSamePages := func(x, y cowsql.DatabaseImage) bool {
+		return len(x.PageCRC) > 0 && x.Name == y.Name && slices.Equal(x.PageCRC, y.PageCRC)
+	}
+	return a.Index == b.Index && a.Term == b.Term && slices.EqualFunc(a.Data.Databases, b.Data.Databases, hasSamePages)
 }
 
 // baseSnapshots returns the two newest intact snapshots of a history. The older one serves if a start has made the newer one of a malformed database.
@@ -393,9 +406,16 @@ func (m *Model) describe(all []result) FoundState {
 		readable, _ := m.objectsIn(databasesOf(fullest)) // it is known to be incomplete
 		earlier, _ := m.objectsIn(databasesOf(lists.Map(all, func(r result) result { return result{r.search, cmp.Or(r.Proven, r.state)} })))
 		found.Dropped = readable.NotIn(found.Objects)
-		found.Doubted = lists.Where(slices.Concat(found.Objects.NotIn(readable), found.Objects.ChangedIn(readable)), earlier.Has)
+		found.Doubted = lists.Where(slices.Concat(found.Objects.NotIn(readable), found.Objects.ChangedIn(readable), found.Objects.Bare), earlier.Has)
+		found.AbsentInstances = absentInstances(earlier, found.Objects)
 	}
 	return found
+}
+
+// absentInstances counts the IDs that a later state has given to instances which it lacks. They may also have been deleted.
+func absentInstances(earlier, later *appobjects.Inventory) int {
+	added := lists.Where(later.NotIn(earlier), func(o appobjects.Object) bool { return o.Kind == appobjects.Instance })
+	return max(0, int(later.LastIDs["instances"]-earlier.LastIDs["instances"])-len(added))
 }
 
 func databasesOf(all []result) []Database {

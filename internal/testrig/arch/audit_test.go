@@ -74,6 +74,7 @@ func TestNothingChangesAnAuditedPlan(t *testing.T) {
 		"report.withholdCommands", // removes the commands that have pseudonyms
 		"repair.New",              // adds the checks and waits that recover.sh does by itself
 		"repair.Only",             // selects the steps of one node
+		"repair.AsCarriedOut",     // names the files that the large parts have become
 		"command.repairedFiles",   // selects the steps whose files recover.sh installs
 		"repair.dropClutter",      // precedes the audit of a stored plan
 	}

@@ -32,6 +32,8 @@ type Inventory struct {
 	Origin uint64
 	// LastIDs are the AUTOINCREMENT counters of the tables with objects.
 	LastIDs map[string]int64
+	// Bare are the instances without any setting. The daemon gives each one some of its own.
+	Bare []Object
 	// HasEphemeral means that a start of the daemon may delete instances.
 	HasEphemeral bool
 }
@@ -128,15 +130,11 @@ var rowSeed = maphash.MakeSeed()
 
 // rowDigest is fast for large values.
 func rowDigest(row sqlite.Row) (sum uint64) {
-	type cell struct {
-		column string
-		value  any
-	}
 	for column, value := range row {
 		if blob, ok := value.([]byte); ok {
 			value = maphash.Bytes(rowSeed, blob)
 		}
-		sum += maphash.Comparable(rowSeed, cell{column, value})
+		sum += maphash.Comparable(rowSeed, [2]any{column, value})
 	}
 	return sum
 }

@@ -66,3 +66,23 @@ INSERT INTO kine (name, deleted, value) SELECT '/registry/leases/kube-system/sch
 	_, err = KubernetesUsage(sqlite.ImageOf(database(t, "CREATE TABLE other (id)")))
 	assert.ErrorIs(t, err, sqlite.ErrNoTable)
 }
+
+func globalInventory(t *testing.T, statements string) *Inventory {
+	v := New()
+	require.NoError(t, v.AddGlobal(sqlite.ImageOf(database(t, statements))))
+	return v
+}
+
+func TestADatabaseFromAnSQLDumpKeepsItsOrigin(t *testing.T) {
+	originWith := func(created string) uint64 {
+		return globalInventory(t, "CREATE TABLE schema (updated_at); INSERT INTO schema VALUES ("+created+")").Origin
+	}
+	assert.Equal(t, originWith("1799561834"), originWith("'2027-01-10 06:17:14+00:00'"))
+	assert.NotEqual(t, originWith("1799561834"), originWith("'2027-01-10 06:17:15+00:00'"))
+}
+
+func TestAnInstanceWithoutSettingsIsBare(t *testing.T) {
+	v := globalInventory(t, `CREATE TABLE instances (id, name); INSERT INTO instances VALUES (1, 'web'), (2, 'gone');
+		CREATE TABLE instances_config (instance_id, key); INSERT INTO instances_config VALUES (1, 'volatile.uuid')`)
+	assert.Equal(t, []Object{{Kind: Instance, Name: "gone"}}, v.Bare)
+}

@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
@@ -55,7 +56,7 @@ func (v *Inventory) AddGlobal(image *sqlite.Image) error {
 	rows := globalRows{}
 	err := sqlite.Scan(image, func(table string, row sqlite.Row) { rows[table] = append(rows[table], row) })
 	if schema := rows.take("schema"); len(schema) > 0 {
-		v.Origin = digest(schema[0]["updated_at"])
+		v.Origin = digest(unixTime(schema[0]["updated_at"]))
 	}
 	lastIDs := map[string]int64{}
 	for _, row := range rows.take("sqlite_sequence") {
@@ -79,9 +80,22 @@ func (v *Inventory) AddGlobal(image *sqlite.Image) error {
 	return err
 }
 
+// unixTime returns a time as the daemon stores it in the table schema. Its SQL dumps have it as text, and so has a database that was loaded from one.
+func unixTime(value any) any {
+	if t, err := time.Parse("2006-01-02 15:04:05Z07:00", text(value)); err == nil {
+		return t.Unix()
+	}
+	return value
+}
+
 // addObjects adds the objects of one table, and returns their names by ID.
 func (v *Inventory) addObjects(t objectTable, rows globalRows, names map[string]map[int64]string) map[int64]string {
 	own := map[int64]string{}
+	hasSettings := map[int64]bool{}
+	for _, row := range rows[t.name+"_config"] {
+		hasSettings[number(row[t.reference+"_id"])] = true
+	}
+
 	parts := rows.takeParts(t)
 	for _, row := range rows.take(t.name) {
 		parent := names[t.parent][number(row[t.parent+"_id"])]
@@ -100,6 +114,9 @@ func (v *Inventory) addObjects(t objectTable, rows globalRows, names map[string]
 		id := number(row["id"])
 		own[id] = path.Join(project, parent, name)
 		v.Objects[Object{Kind: t.kind, Name: own[id]}] = digest(row["description"], parts[id])
+		if t.kind == Instance && !hasSettings[id] {
+			v.Bare = append(v.Bare, Object{Kind: t.kind, Name: own[id]})
+		}
 	}
 	return own
 }

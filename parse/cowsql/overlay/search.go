@@ -134,7 +134,11 @@ func (l *Log) placeAll(bases []*Base) (all []*placedBase, err error) {
 		if placed.Place, err = l.Locate(base); err != nil {
 			return nil, err
 		}
-		all = append(all, placed)
+
+		// Without an index, ids or a match, a base would pass for the latest state, however old it is.
+		if base.HasIndex || placed.root > 0 || placed.IsMatched {
+			all = append(all, placed)
+		}
 	}
 	return all, nil
 }

@@ -170,3 +170,16 @@ func TestIndexesAreRebuilt(t *testing.T) {
 	assert.True(t, result.Best.IsReindexed)
 	assert.False(t, result.Best.IsProven)
 }
+
+func TestABaseWithoutAPlaceHidesNoLaterState(t *testing.T) {
+	r := newRecorder(t)
+	r.file = filepath.Join(t.TempDir(), "without-ids.db")
+	require.NoError(t, r.db.Close())
+	r.db, _ = sql.Open("sqlite", r.file)
+	r.run("CREATE TABLE parents (id INTEGER PRIMARY KEY)")
+	snapshot := r.snapshot()
+	r.run("INSERT INTO parents VALUES (1)")
+
+	result := r.search([]*Base{snapshot, {Name: "foreign", Image: snapshot.Image}}, r.run("INSERT INTO parents VALUES (2)"))
+	assert.Equal(t, 2, r.rows(result.Best, "parents"))
+}
