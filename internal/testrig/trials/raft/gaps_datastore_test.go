@@ -49,9 +49,10 @@ func (s datastoreServer) sql(statement string) (string, error) {
 	return string(out), nil
 }
 
-// fill writes objects of a total size, in enough transactions for two snapshots.
+// fill writes objects of a total size.
 func (s datastoreServer) fill(size int) ledger {
-	const transactions = 2050
+	const transactionSize = 350 << 10 // the demo refuses one of some MiB
+	transactions := size / transactionSize
 	_, err := s.sql(kineSchema)
 	require.NoError(s, err)
 

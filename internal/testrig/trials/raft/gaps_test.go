@@ -132,6 +132,12 @@ func (g *gapTrial) run(count int) {
 	for len(g.namesOf(cowsql.KindSnapshotData)) == 0 {
 		g.write(50)
 	}
+	if g.isLarge() { // a long life drops the entries that have filled it
+		g.server.stop()
+		snapshots := g.namesOf(cowsql.KindSnapshotData)
+		g.removeEntries(1, snapshots[len(snapshots)-1].Index-100)
+		g.mustStart()
+	}
 
 	for i := 0; i < count && g.hasTime(); i++ {
 		if i%damagesOfOneCrash == 0 {
