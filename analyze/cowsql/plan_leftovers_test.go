@@ -1,6 +1,7 @@
 package cowsql_test
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -8,12 +9,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
 func bestSource(c analyze.Cluster) string {
@@ -98,4 +102,25 @@ func TestEntriesAfterAGapInAnotherSourceCount(t *testing.T) {
 	assert.Contains(t, found[0].Plans[0].Unproven, "rebuilt from its readable rows")
 	own := lists.First(found[0].Plans, func(p analyze.Plan) bool { return p.ID == "use-global" })
 	assert.Equal(t, []string{"the changes that only global.old has"}, lists.Map(own.Loses, func(l analyze.Loss) string { return l.Text }))
+}
+
+func TestWhatARestoreHasReplacedIsNeitherOlderNorBetter(t *testing.T) {
+	const create = "INSERT INTO instances (node_id, name, architecture, type, description, project_id) VALUES (1, '%s', 1, 0, '', 1);"
+	files := standalone(t)
+	image, err := sqlite.Checkpointed(files[globalDir+"db.bin"].Data, files[globalDir+"db.bin-wal"].Data)
+	require.NoError(t, err)
+
+	for name, replaced := range map[string][]string{"with equal ids": {"given-up"}, "with higher ids": {"given-up", "too"}} {
+		in := analyzetest.Nodes{"n": withRows(t, files, strings.Join(lists.Map(replaced, func(name string) string { return fmt.Sprintf(create, name) }), ""))}
+		restore := analyze.Options{Database: databaseFile("dump.sql", executed(t, image, fmt.Sprintf(create, "kept")))}
+		restored := analyzetest.CarryOut(t, in.Run(t, systems.All(), restore)[0].Plans[0], in)["n"]
+		host := analyzetest.Source{Node: "n", Dir: withSibling(restored, in["n"].(fstest.MapFS), "global.before-recovery")}
+
+		for _, source := range []analyze.Source{host, backupSource{host}} {
+			result, err := pipeline.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
+			require.NoError(t, err)
+			notes := lists.Map(result.Clusters[0].Sources, func(s analyze.DataSource) string { return string(s.Note) })
+			assert.Equal(t, []string{"best", "differs"}, notes, name)
+		}
+	}
 }

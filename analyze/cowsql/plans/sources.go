@@ -160,6 +160,8 @@ func (s *Source) hasWritesOf(other *Source) bool {
 		return true
 	case own.Origin == 0:
 		return s.continuesLogOf(other)
+	case other.replacementOf(s) != nil, s.wasInstalledWithout(other): // the ids of two histories prove nothing
+		return false
 	case fork == 0 && (s.isServing() && !other.IsLeftover(hostlayout.SetAside) || other.isServing()):
 		// The files of a running server are a lower bound. But it has not continued from what a recovery has replaced.
 		return s.isServing()
@@ -173,6 +175,27 @@ func (s *Source) hasWritesOf(other *Source) bool {
 	hasSameContent := maps.Equal(own.Objects, theirs.Objects) && s.usesDump() // db.bin has no index to compare
 	return hasSameContent || len(state.TablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.keptEnd >= other.keptEnd
 }
+
+// replacementOf returns the snapshot with which a recovery has begun the log of s anew, in the place of another source. It is nil if there is none.
+func (s *Source) replacementOf(other *Source) *ondisk.Snapshot {
+	if !other.IsLeftover(hostlayout.SetAside) || !s.isOpenedByServer() || state.Compare(s.keptLog, other.keptLog).Commands > 0 {
+		return nil
+	}
+	return lists.First(s.Pairs, (*ondisk.Snapshot).IsImported)
+}
+
+// wasInstalledWithout reports whether that snapshot lacks objects of the other source.
+func (s *Source) wasInstalledWithout(other *Source) bool {
+	snapshot := s.replacementOf(other)
+	if snapshot == nil {
+		return false
+	}
+	installed := objectStates{}.at(s.Member, snapshot.Index)
+	return installed != nil && len(other.objects.NotIn(installed)) > 0
+}
+
+// isOpenedByServer is IsInPlace, also as of the time of a backup.
+func (s *Source) isOpenedByServer() bool { return s.Home() == s.Data }
 
 // mayHaveRunApartFrom reports whether no entry ties the server's own log to a source that would replace it. The server
 // may have continued from an old backup, and then the higher ids and indexes of that source are of another history.
@@ -228,7 +251,7 @@ func (s *Source) Supersedes(other *Source) bool {
 // isRetired reports whether the server runs without a source, or a recovery has replaced it. That chooses the plan, and proves nothing about the loss.
 func (server *singleServer) isRetired(s *Source) bool {
 	current := server.Sources[0]
-	isInUse := current.IsInPlace() && current.isUsable() && !current.Summary.IsUnused
+	isInUse := current.isOpenedByServer() && current.isUsable() && !current.Summary.IsUnused
 	switch {
 	case s == current || !isInUse:
 		return false

@@ -157,7 +157,7 @@ func (m *Model) IsOldCopy() bool {
 // IsLeftover reports whether an earlier recovery has given the directory this role.
 func (m *Model) IsLeftover(role hostlayout.Leftover) bool {
 	actual, _ := hostlayout.LeftoverOf(m.Data)
-	return actual == role && !m.IsBackup()
+	return actual == role && (!m.IsBackup() || m.Destination != "") // the name of a backup itself says nothing
 }
 
 // leftoverDirectories returns what earlier recoveries have left next to the directory that the server opens.
