@@ -27,7 +27,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 			if err := directory.CrossCheck(ctx); err != nil {
 				return nil, err
 			}
-			if err := directory.CheckIntegrity(ctx, o.Deep); err != nil {
+			if err := directory.CheckIntegrity(ctx, o); err != nil {
 				return nil, err
 			}
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
+	"github.com/lastwrite/lastwrite/internal/input/source"
 	"github.com/lastwrite/lastwrite/internal/repair"
 	"github.com/lastwrite/lastwrite/internal/repair/repaired"
 )
@@ -126,6 +127,20 @@ func TestIntegrityBudget(t *testing.T) {
 		assert.Equal(t, !isDeep, c.Nodes[0].IsDatabaseUnchecked)
 		assert.Equal(t, isDeep, slices.Contains(alarms(c), "LWC111"))
 	}
+}
+
+func TestALargeDatabaseIsCheckedBeforeItsStart(t *testing.T) {
+	t.Parallel()
+	_, database, _ := stoppedServer(t)
+	entries := make([]raftlog.Entry, 17)
+	for i := range entries {
+		entries[i] = writing("db", uint64(2+i*1024), make([]byte, 4<<20))
+	}
+	entries = append(entries, writing("db", 1, database[:len(database)/4096/2*4096]))
+	in := analyzetest.Nodes{"n": node(1, 1, []raftlog.Entry{change(1, voters(1))}, entries)}
+
+	c := in.Run(t, systems.All(), analyze.Options{TempFile: source.NewTempFile})[0]
+	assert.Contains(t, alarms(c), "LWC111")
 }
 
 func TestRebuildIsRecognized(t *testing.T) {

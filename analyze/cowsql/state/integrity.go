@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
@@ -14,7 +15,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
 
-// maxCheckedBytes is how much of a node's snapshot and log is read again for one check, unless Options.Deep is set.
+// maxCheckedBytes is how much of a node's snapshot and log is read again for one check that has a budget.
 // Each database takes a pass of its own, and may have maxImage bytes.
 const maxCheckedBytes = 256 << 20
 
@@ -43,19 +44,24 @@ type MalformedLog struct {
 }
 
 // CheckIntegrity checks the databases that the node's own files give. A bundle has the result.
-func (m *Model) CheckIntegrity(ctx context.Context, isDeep bool) error {
+func (m *Model) CheckIntegrity(ctx context.Context, o analyze.Options) error {
 	r, ok := m.ReplayUpTo(AtEnd)
 	if m.Kept || !ok || m.Summary.Integrity != "" || m.Summary.Malformed != nil {
 		return nil
 	}
 
+	// A start can have hidden a gap. So a log that is about to be started as it is gets the check at any size. The search checks one with a gap.
+	mayBeStarted := m.IsInPlace() && !m.Node.Observed.Serves() && r.Last >= m.Log.End
+	isAffordable := o.TempFile != nil && len(m.DatabaseNames()) <= maxInventoried
+	isDeep := o.Deep || mayBeStarted && isAffordable && !o.RanksOnly
+
 	switch err := r.checkDatabases(ctx, isDeep); {
 	case errors.Is(err, sqlite.ErrNoDatabase):
-	case errors.Is(err, parse.ErrTempFile): // the operator has asked for this check
+	case errors.Is(err, parse.ErrTempFile) && o.Deep: // the operator has asked for this check
 		return err
 	case errors.Is(err, sqlite.ErrMalformed):
 		m.Summary.Malformed = m.findIntactSources(ctx, r.Last, isDeep)
-	case errors.Is(err, sqlite.ErrTooLarge):
+	case errors.Is(err, sqlite.ErrTooLarge), errors.Is(err, parse.ErrTempFile):
 		m.Summary.Integrity = integrityOverBudget
 	case err != nil:
 		m.Summary.Integrity = integrityUnsupported

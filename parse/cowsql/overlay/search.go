@@ -11,7 +11,7 @@ import (
 const (
 	// maxEnds is how many ends of runs are tried for one base, from the last one backwards: once across gaps, and once without.
 	maxEnds = 16
-	// maxCheckedBytes bounds the databases that one search checks. The first state of each of those series is checked in any case.
+	// maxCheckedBytes bounds the states across gaps that one search checks, besides the one with all runs. The others are needed for a proven one.
 	maxCheckedBytes = 96 << 20
 	// maxReindexed is the size up to which all indexes are built again. Beyond it, changing only the later rows is faster.
 	maxReindexed = 64 << 20
@@ -37,7 +37,6 @@ type candidate struct {
 	base     *placedBase
 	end      int
 	hasNoGap bool
-	isFirst  bool  // of its series
 	ids      int64 // how many it has given out
 }
 
@@ -74,7 +73,7 @@ func (l *Log) Search(bases []*Base) (result Result, err error) {
 
 	budget := int64(maxCheckedBytes)
 	for _, c := range candidates {
-		if result.Best != nil && !c.hasNoGap || budget < 0 && !c.isFirst {
+		if !c.hasNoGap && (result.Best != nil || budget < 0 && c.end < len(l.Runs)) {
 			continue
 		}
 		s, err := l.build(c)
@@ -189,7 +188,7 @@ func (l *Log) candidatesOn(placed *placedBase, all []*placedBase) (candidates []
 		if !isTried {
 			continue
 		}
-		c := candidate{base: placed, end: end, hasNoGap: end <= gap, isFirst: end == len(l.Runs) || end == gap}
+		c := candidate{base: placed, end: end, hasNoGap: end <= gap}
 		if c.ids, err = l.idsAt(placed, end); err != nil {
 			return nil, err
 		}
