@@ -27,9 +27,9 @@ sql_of_kind() {
 		[ -f "$file" ] || continue
 		case $2:$file in
 		post:*-schema-post.sql | triggers:*-schema-triggers.sql) delimit_programs <"$file" ;;
-		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && note_masked "$file" && define_in_utf8 <"$file" ;;
+		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && note_types "$file" && define_in_utf8 <"$file" ;;
 		rows:*-schema-post.sql | rows:*-schema-triggers.sql | rows:*-schema-view.sql) continue ;;
-		rows:*) keep_values && refuse_masked "$prefix" "$file" && locate_rows "${1%/*}" <"$file" ;;
+		rows:*) keep_values && refuse_masked "$prefix" "$file" && mark_addresses "$prefix" "$file" && locate_rows "${1%/*}" <"$file" ;;
 		*) continue ;;
 		esac && echo && rm "$file" || return
 	done
@@ -45,8 +45,20 @@ define_in_utf8() {
 		-e 's|^/[*]![0-9]* SET character_set_client = \(utf8[mb34]*\)|&, character_set_connection = \1|'
 }
 
-# note_masked FILE marks a table whose ENUM or SET may have lost a member: a server prints a character of four bytes there as "?".
-note_masked() { ! LC_ALL=C grep -aqE '^  .* (enum|set)[(].*[?]' "$1" || : >"${1%-schema.sql}.masked"; }
+# note_types FILE marks a table whose ENUM or SET may have lost a member: a server prints a character of four bytes there as "?".
+# It also marks one with a UUID or an IP address.
+note_types() {
+	! LC_ALL=C grep -aqE '^  .* (enum|set)[(].*[?]' "$1" || : >"${1%-schema.sql}.masked"
+	! LC_ALL=C grep -aqE '^  .*. (uuid|inet[46])([ ,]|$)' "$1" || : >"${1%-schema.sql}.addresses"
+}
+
+# mark_addresses PREFIX FILE edits rows. As a binary string, the text of a UUID or an IP address would become NULL.
+# No match begins within a value, where each quote is escaped. In other columns, such text keeps its bytes.
+mark_addresses() {
+	table=${2#"$1".} text='[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*|[0-9]+([.][0-9]+){3}'
+	[ -e "$1.${table%%.*}.addresses" ] || return 0
+	LC_ALL=C sed -E "s/([(,])(\"($text)\"|'($text)')/\\1_ascii\\2/g" "$2" >"$2.marked" && mv "$2.marked" "$2"
+}
 
 # refuse_masked PREFIX FILE makes the load fail where it would empty such a value. Other files need the lax mode for an empty ENUM value.
 refuse_masked() {
@@ -109,9 +121,9 @@ load_statement() {
 			fields++
 			if (type ~ /^[^\047]* GENERATED ALWAYS AS /) column = "@generated"
 			else if (type ~ /^enum/ && type !~ /[(,]\047\047[,)]/) enum[++enums] = fields
-			else if (type ~ /^json/) {
-				sets = sets (sets == "" ? " SET " : ", ") column " = CONVERT(@json" NR " USING utf8mb4)"
-				column = "@json" NR
+			else if (type ~ /^(json|uuid|inet[46])/) { # they would take a binary string for their own bytes
+				sets = sets (sets == "" ? " SET " : ", ") column " = CONVERT(@text" NR " USING utf8mb4)"
+				column = "@text" NR
 			}
 			columns = columns (columns == "" ? "" : ", ") column
 		}

@@ -88,10 +88,12 @@ const tablesOfDirectories = "CREATE DATABASE shop; USE shop; SET sql_mode = 'NO_
 	"INSERT INTO parent (id, l, at, b, e) VALUES (1, x'fc', '2020-01-01', x'00ff0a5c', 'none'); INSERT INTO child VALUES (0, 1), (5, 1);" +
 	"SET NAMES utf8mb4; CREATE TABLE old (t VARCHAR(4) DEFAULT 'a\\n\\tb', e ENUM('0', 'prüfer'), d CHAR(4) DEFAULT 'café', b BINARY(1) DEFAULT x'ff') CHARSET latin1;" +
 	"INSERT INTO old (e) VALUES ('prüfer'), ('0'), ('none'), (NULL);" +
+	"CREATE TABLE hosts (u UUID, a INET6, b INET4, note TEXT); INSERT INTO hosts VALUES (NULL, NULL, NULL, NULL)," +
+	"('123e4567-e89b-12d3-a456-426655440000', '::ff', '10.0.0.1', ',\"::1\",');" +
 	"CREATE VIEW z AS SELECT id FROM child; CREATE VIEW a AS SELECT id FROM z"
 
 const stateOfDirectories = "CHECKSUM TABLE shop.child, shop.`au-dit` EXTENDED; SELECT id, HEX(l), at, HEX(b), twice, e + 0 FROM shop.parent;" +
-	"SELECT e + 0, HEX(e), HEX(DEFAULT(d)), HEX(DEFAULT(b)) FROM shop.old;" +
+	"SELECT * FROM shop.hosts; SELECT e + 0, HEX(e), HEX(DEFAULT(d)), HEX(DEFAULT(b)) FROM shop.old;" +
 	"SELECT * FROM shop.a; SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = 'shop'"
 
 func TestDirectoriesLoadAndAreRehearsed(t *testing.T) {
