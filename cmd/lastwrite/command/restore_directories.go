@@ -19,7 +19,6 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/parse/mysql/frm"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 	"github.com/lastwrite/lastwrite/report/rehearsal"
@@ -172,13 +171,12 @@ func isOfMySQL(p *backups.Point) bool {
 	return noMariaDB != nil && noMySQL == nil
 }
 
-// tablesOfDirectory returns those whose names the files show. mariadb-dump encodes them as a server does.
+// tablesOfDirectory returns those whose names the files show.
 func tablesOfDirectory(b *backups.Backup) []analyze.KeptTable {
 	var tables []analyze.KeptTable
 	for _, t := range slices.SortedFunc(maps.Keys(b.Summary.Rows), compareTableNames) {
 		if !restore.IsAlias(t.Database) && !restore.IsAlias(t.Table) {
-			name := prose.Either(b.IsOfMydumper(), t.Table, frm.NameOfFile(t.Table))
-			tables = append(tables, analyze.KeptTable{Database: t.Database, Table: name, Rows: b.Summary.Rows[t]})
+			tables = append(tables, analyze.KeptTable{Database: t.Database, Table: t.Table, Rows: b.Summary.Rows[t]})
 		}
 	}
 	return tables
