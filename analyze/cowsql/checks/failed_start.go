@@ -3,8 +3,8 @@ package checks
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
@@ -15,6 +15,8 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/parse"
 )
+
+var bareBootstrapFailure = regexp.MustCompile(`raft_bootstrap\(\):\W*$`)
 
 // checkFailedStart reports a start that failed by the daemon's log, although its files load.
 // Causes that the message catalogue knows are reported for all families alike, unless the
@@ -32,7 +34,7 @@ func checkFailedStart(g *state.Group, w *state.Member) (found check.Problems) {
 		}
 
 		// A start without metadata writes it before it fails in this way (cowsql/raft src/uv.c uvBootstrap). The next one does not bootstrap.
-		if strings.Contains(last.Error, "raft_bootstrap()") && !m.Load.Bootstraps {
+		if bareBootstrapFailure.MatchString(last.Error) && !m.Load.Bootstraps {
 			p := failedStartProblem(m, "LWC093", "Its last start found no metadata. It has written that file, so the next one does not fail in this way.")
 			p.Lead = fmt.Sprintf("The last start of %s failed because it had no metadata %s, which it has now.", m.Name(), quotedError(m))
 			found = append(found, p)
