@@ -119,7 +119,7 @@ func TestWhatARestoreHasReplacedIsNeitherOlderNorBetter(t *testing.T) {
 		for _, source := range []analyze.Source{host, backupSource{host}} {
 			result, err := pipeline.Run(t.Context(), []analyze.Source{source}, systems.All(), analyze.Options{})
 			require.NoError(t, err)
-			notes := lists.Map(result.Clusters[0].Sources, func(s analyze.DataSource) string { return string(s.Note) })
+			notes := lists.Map(result.Clusters[0].Sources, func(s analyze.DataSource) string { return s.Note })
 			assert.Equal(t, []string{"best", "differs"}, notes, name)
 		}
 	}
