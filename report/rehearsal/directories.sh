@@ -100,11 +100,19 @@ sql_of_tab() {
 	for file in "$1"/*.sql; do
 		[ -f "${file%.sql}.txt" ] || continue
 		number=$((number + 1)) # the name of the file must not become SQL
-		mv "${file%.sql}.txt" "$1/rows-$number" &&
+		refuse_backslashes "$file" && mv "${file%.sql}.txt" "$1/rows-$number" &&
 			LC_ALL=C sed "\\,$triggers_start,,\$d" "$file" | define_in_utf8 && load_statement "$1/rows-$number" <"$file" &&
 			LC_ALL=C sed -n "\\,$triggers_start,,\$p" "$file" >>"$1/triggers" && rm "$file" || return
 	done
 	[ ! -f "$1/triggers" ] || cat "$1/triggers"
+}
+
+# refuse_backslashes DEFINITION fails if a character of the rows may end with the byte of a backslash. The load would take it for an escape.
+refuse_backslashes() {
+	LC_ALL=C grep -aqE '(CHARSET=|CHARACTER SET )(sjis|cp932|gbk|gb18030|big5)' "$1" || return 0
+	LC_ALL=C grep -aq "$(printf '[\201-\376][\134]')" "${1%.sql}.txt" || return 0
+	printf '%s\n' "The text of ${1##*/} would be altered. Use an SQL dump, or load that table with its own CHARACTER SET." >&2
+	return 1
 }
 
 # load_statement FILE reads a table's definition. The rows have all columns, also generated and invisible ones, and unconverted bytes.

@@ -139,6 +139,10 @@ func TestDirectoriesLoadAndAreRehearsed(t *testing.T) {
 			if name == "tab" { // as after --fields-terminated-by
 				source.shell(`cp -r backup commas && tr '\t' , < backup/shop/child.txt > commas/shop/child.txt`)
 				rehearsalOf(t, source, "commas").expect(1, "do not fit its columns")
+
+				source.shell(`cp -r backup sjis && sed -i s/CHARSET=latin1/CHARSET=sjis/ sjis/shop/old.sql &&
+					printf '\225\134a\t0\ta\ta\n' > sjis/shop/old.txt`)
+				rehearsalOf(t, source, "sjis").expect(1, "would be altered")
 				return
 			}
 			rehearsalOf(t, source, "backup").expect(0, "the same number of rows in each")
