@@ -124,3 +124,17 @@ func TestWhatARestoreHasReplacedIsNeitherOlderNorBetter(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatARestoreHasReplacedHidesNoRebuiltState(t *testing.T) {
+	const later = "UPDATE sqlite_sequence SET seq = seq + 100000 WHERE name = 'profiles'"
+	files := standalone(t)
+	image, err := sqlite.Checkpointed(files[globalDir+"db.bin"].Data, files[globalDir+"db.bin-wal"].Data)
+	require.NoError(t, err)
+	replaced := withRows(t, files, later)
+	replaced[globalDir+"db.bin"] = file(executed(t, image, later))
+
+	delete(files, globalDir+"db.bin")
+	delete(files, globalDir+raftlog.ClosedName(980, 1026))
+	c := judge(t, map[string]fstest.MapFS{"n": withSibling(files, replaced, "global.before-recovery")})
+	assert.Equal(t, "restore-intact-state", c.Plans[0].ID)
+}

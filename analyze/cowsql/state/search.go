@@ -13,6 +13,7 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
+	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
@@ -294,6 +295,10 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAl
 
 	for _, holder := range append([]*Model{m}, donors...) {
 		hasSameIndexes := holder == m || m.sharesHistory(h, holder)
+		if !hasSameIndexes && holder.IsLeftover(hostlayout.SetAside) { // a recovery has left its history, whose higher ids would hide this one
+			continue
+		}
+
 		history := holder.Log
 		if holder == m {
 			history = h
