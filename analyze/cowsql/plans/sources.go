@@ -176,7 +176,7 @@ func (s *Source) hasWritesOf(other *Source) bool {
 	return hasSameContent || len(state.TablesAhead(own.LastIDs, theirs.LastIDs)) > 0 || s.keptEnd >= other.keptEnd
 }
 
-// replacementOf returns the snapshot with which a recovery has begun the log of s anew, in the place of another source. It is nil if there is none.
+// replacementOf returns the snapshot with which a recovery has begun a new log for s, in the place of another source. It is nil if there is none.
 func (s *Source) replacementOf(other *Source) *ondisk.Snapshot {
 	if !other.IsLeftover(hostlayout.SetAside) || !s.isOpenedByServer() || state.Compare(s.keptLog, other.keptLog).Commands > 0 {
 		return nil

@@ -106,7 +106,8 @@ func pageOfAccounts(b *backups.Backup) loadPage {
 		}
 	}
 
-	page.next = "Load it into a running standalone server of its own release, " + b.Server + ". That replaces the database mysql, with all accounts and privileges:"
+	page.next = "Load it into a running standalone server of its own release, " + b.Server +
+		". That replaces the database mysql, with all accounts and privileges:"
 	page.command += " | " + clientOf(b) + " mysql && " + clientOf(b) + " -e 'FLUSH PRIVILEGES'"
 	return page
 }

@@ -47,4 +47,5 @@ var errSeqnoInLogs = invocation.Usage("binary logs have no seqnos: use the posit
 var errNoTransactions = errors.New("the paths have no galera.cache and no binary log\n" +
 	"pass the archived logs, or the directory of log_bin; on a server, SELECT @@log_bin_basename shows it")
 
-var errNoLogsNorBackup = fmt.Errorf("%w\nwithout logs, a backup can put back the rows that it has; run: lastwrite undo BACKUP --table 'DB.*'", errNoTransactions)
+var errNoLogsNorBackup = fmt.Errorf("%w\nwithout logs, a backup can put back the rows that it has; run: lastwrite undo BACKUP --table 'DB.*'",
+	errNoTransactions)

@@ -17,7 +17,7 @@ import (
 // TestDumpOntoNewerRelease runs recover.sh on a test host with MariaDB 11.8, for a dump and the logs of this machine's 10.11.
 func TestDumpOntoNewerRelease(t *testing.T) {
 	if *drills == 0 {
-		t.Skip("set -drills")
+		t.Skip("this trial needs root, and a test host with MariaDB 11.8; it runs only with -drills")
 	}
 
 	old, dir := &loadTrial{plainServer: startPlainServer(t, "mariadbd")}, scratch(t)
