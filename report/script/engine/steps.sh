@@ -268,6 +268,7 @@ before_stop() {
 }
 
 after_stop() {
+	reset_socket #[systemd incus]
 	require_unused
 	settle_files #[galera_hosts]
 	accept_running_server #[hosts]

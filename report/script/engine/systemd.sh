@@ -180,6 +180,7 @@ permit_start() {
 }
 
 release_units() {
+	reset_socket #[incus]
 	for unit in $(starting_units); do
 		[ "$mode.$phase" = go.stopped ] || unmask_unit "$unit" # the plan leaves that node down
 		[ -f "$unit_dir/$unit.d/$hold_file" ] || [ "$phase" != untouched ] || continue # an interrupted release may lack the reload
@@ -188,6 +189,11 @@ release_units() {
 		sync "$unit_dir" "$unit_dir/$unit.d" 2>/dev/null
 		systemctl daemon-reload
 	done
+}
+
+# reset_socket clears the failure that a hold causes: a waiting client makes the socket ask for the daemon until it hits its trigger limit.
+reset_socket() {
+	[ -z "$units" ] || [ "$(unit_property "${units%%.*}.socket" Result)" != trigger-limit-hit ] || systemctl reset-failed "${units%%.*}.socket"
 }
 
 # note_startup_unit remembers whether the unit is active that shuts the instances down with the host.
