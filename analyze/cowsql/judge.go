@@ -33,7 +33,7 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		}
 		adoptRenamedLog(n)
 	}
-	nodes, backups := splitBackups(nodes)
+	nodes, server, backups := splitBackups(nodes)
 	var out []analyze.Cluster
 	for _, members := range state.Clusters(nodes) {
 		if err := analyze.Comparable(lists.Map(members, func(m *state.Member) *analyze.Node { return m.Node })); err != nil {
@@ -42,10 +42,10 @@ func (System) Judge(ctx context.Context, nodes []*analyze.Node, o analyze.Option
 		switch first := members[0]; {
 		case len(members) > 1 || !isSingleServer(first.Model):
 			out = append(out, judgeCluster(members, o))
-		case first.IsBackup():
-			out = append(out, judgeServer(first.Model, nil, o))
+		case first.Model == server:
+			out = append(out, judgeServer(server, backups, o))
 		default:
-			out = append(out, judgeServer(first.Model, backups, o))
+			out = append(out, judgeServer(first.Model, nil, o))
 		}
 	}
 	slices.SortStableFunc(out, func(a, b analyze.Cluster) int {

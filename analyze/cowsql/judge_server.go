@@ -39,21 +39,47 @@ func adoptRenamedLog(n *analyze.Node) {
 	}
 }
 
-// splitBackups takes the backups out of the nodes that are sources for the only server that was copied from its host.
-func splitBackups(nodes []*analyze.Node) (rest []*analyze.Node, backups []*state.Model) {
-	live := lists.Where(nodes, func(n *analyze.Node) bool { return n.BackupSet == nil })
-	hasCluster := slices.ContainsFunc(nodes, func(n *analyze.Node) bool { return !isSingleServer(n.Model.(*state.Model)) })
-	if len(live) != 1 || hasCluster {
-		return nodes, nil
+// splitBackups takes the backups out of the nodes that are sources for another one: the only server that was copied from
+// its host, or else the newest backup.
+func splitBackups(nodes []*analyze.Node) (rest []*analyze.Node, server *state.Model, backups []*state.Model) {
+	models := lists.Map(nodes, func(n *analyze.Node) *state.Model { return n.Model.(*state.Model) })
+	live := lists.Where(models, func(m *state.Model) bool { return !m.IsBackup() })
+	switch {
+	case len(live) > 1 || len(lists.Where(models, isSingleServer)) < len(models):
+	case len(live) == 1:
+		server = live[0]
+		backups = lists.Where(models, func(m *state.Model) bool { return m.IsBackup() && mayBeBackupOf(m, server) })
+	case len(models) > 1:
+		server = slices.MaxFunc(models, func(a, b *state.Model) int { return a.LastWritten().Compare(b.LastWritten()) })
+		backups = backupsAcrossRecovery(server, models)
 	}
-	for _, n := range nodes {
-		if m := n.Model.(*state.Model); m.IsBackup() && mayBeBackupOf(m, live[0].Model.(*state.Model)) {
-			backups = append(backups, m)
-		} else {
-			rest = append(rest, n)
+
+	rest = lists.Where(nodes, func(n *analyze.Node) bool { return !slices.Contains(backups, n.Model.(*state.Model)) })
+	return rest, server, backups
+}
+
+// backupsAcrossRecovery returns the earlier backups of the newest one's server, if a recovery lies between them.
+// Their terms and indexes then no longer show their order, and their logs may have nothing in common.
+func backupsAcrossRecovery(newest *state.Model, all []*state.Model) []*state.Model {
+	objects, _ := newest.SalvagedObjects()
+	earlier := lists.Where(all, func(m *state.Model) bool {
+		if !m.LastWritten().Before(newest.LastWritten()) || m.Layout.IsOtherHost(newest.Layout) {
+			return false
 		}
+		if state.Related(state.NewCard(m.Node), state.NewCard(newest.Node)) {
+			return true
+		}
+
+		// Servers that were installed in the same second have the same origin too, but their terms are equal.
+		saved, _ := m.SalvagedObjects()
+		hasSameOrigin := saved != nil && objects != nil && saved.Origin == objects.Origin
+		return hasSameOrigin && saved.Origin != 0 && newest.WasRecoveredApartFrom(m)
+	})
+
+	if !slices.ContainsFunc(earlier, newest.WasRecoveredApartFrom) {
+		return nil
 	}
-	return rest, backups
+	return earlier
 }
 
 // mayBeBackupOf reports whether a server has the history of the backup, or none of its own.

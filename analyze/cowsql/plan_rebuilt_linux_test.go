@@ -34,19 +34,21 @@ func TestARebuiltStateIsOnlyAnOption(t *testing.T) {
 	assert.Contains(t, c.Plans[0].Unproven, "rebuilt from its readable rows")
 }
 
-func TestAPlanWithALossListsWhatOnlyThePoolsHave(t *testing.T) {
+func TestAPlanWithALossComparesTheDatabaseWithThePools(t *testing.T) {
 	assert.Empty(t, poolStep(judge(t, map[string]fstest.MapFS{"n": standalone(t)}).Plans[0]).Run)
 
 	home := t.TempDir()
 	for _, name := range []string{"containers/web", "containers/web2", "virtual-machines/lab_vm", "custom/default_data", "custom/default_web"} {
 		require.NoError(t, os.MkdirAll(filepath.Join(home, "storage-pools", "default", name), 0o700))
 	}
-	const client = `incus() { [ "$2" = waitready ] || printf '| %s |\n' containers/web2 custom/default_data; }; `
+	const client = `incus() { [ "$2" = waitready ] || printf '| %s |\n' containers/web2 containers/deleted custom/default_data; }; `
 
 	for _, p := range judge(t, map[string]fstest.MapFS{"n": withoutSegment(t)}).Plans[:2] {
 		output, err := exec.CommandContext(t.Context(), "sh", "-c", client+strings.ReplaceAll(poolStep(p).Run, "/var/lib/incus", home)).Output()
 		require.NoError(t, err, p.ID)
-		listed := strings.Fields(strings.ReplaceAll(string(output), "incus admin recover can import "+home+"/storage-pools/default/", ""))
+		importable, hasDeleted := strings.CutSuffix(string(output), "the database lists containers/deleted, but no storage pool has it\n")
+		assert.True(t, hasDeleted, p.ID)
+		listed := strings.Fields(strings.ReplaceAll(importable, "incus admin recover can import "+home+"/storage-pools/default/", ""))
 		assert.Equal(t, []string{"containers/web", "virtual-machines/lab_vm", "custom/default_web"}, listed, p.ID)
 	}
 }

@@ -73,10 +73,12 @@ func elsewhere(g *state.Parting, m *state.Member, first, last uint64) string {
 		return prose.Join(whole) + " " + prose.Verb(len(whole), "has", "have") + " " + prose.Verb(last-first+1, "it", "them")
 	case len(g.Members) > 1:
 		return "no other analyzed node has all of the entries"
+	case m.Dump != nil && m.Dump.Index >= last:
+		return m.DumpName() + " has the writes"
 	case m.Kept && len(m.Summary.Dumps) == 0 && (p == hostlayout.Incus || p == hostlayout.LXD): // older bundles have no evidence on db.bin
 		return "db.bin may have the data, but bundles do not include it, so analyze the directory itself"
 	}
-	return "no other directory was provided"
+	return "no other segment of this directory has the entries"
 }
 
 // coveringSnapshot returns the index of the newest intact snapshot if the entries up to

@@ -25,6 +25,12 @@ func checkIgnoredFiles(g *state.Parting, m *state.Member) (found check.Problems)
 		p.Settle(state.QuarantineEvent(l, m.Node))
 		found = append(found, p.With(check.OutsideData))
 	}
+	for _, f := range m.GivenUpSegments() {
+		p := check.New("LWC019", m.Name(), m.QuoteFile(f.Name.File, prose.Count(f.Content().Len(), "readable entry")),
+			"An earlier recovery set aside %s, and the log continues without it. Do not rename it back.", f.Name.File)
+		p.Severity = analyze.Info
+		found = append(found, p.With(check.OutsideData))
+	}
 	for _, f := range m.Closed {
 		if n := f.Content(); f.Begins > 0 && f.Promised() == uint64(n.Len()) {
 			why := "A segment has a wrong name, which places it before the log. Its pages were changed after all others"

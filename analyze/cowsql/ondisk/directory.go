@@ -30,6 +30,8 @@ type File struct {
 	Begins   uint64               `json:"begins,omitempty"`   // index of a segment's first entry, where its content tells that and not its name
 	Followed bool                 `json:"followed,omitempty"` // a segment that was moved away from between the closed and the open ones
 	Thinned  bool                 `json:"thinned,omitempty"`  // a bundle holds no page checksums of the snapshot
+
+	IsGivenUp bool `json:"-"` // a segment of the history that a recovery has left
 }
 
 // A Snapshot is a pair of files.

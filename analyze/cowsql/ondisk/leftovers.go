@@ -30,7 +30,7 @@ func (d *Directory) Leftovers() []*File {
 		for _, f := range list {
 			switch f.Name.Kind {
 			case cowsql.KindCorrupt, cowsql.KindIgnored, cowsql.KindMoved:
-				if f.Content() != nil {
+				if f.Content() != nil && !f.IsGivenUp {
 					out = append(out, f)
 				}
 			}

@@ -26,8 +26,13 @@ func ObjectLosses(g *state.Group, plans []analyze.Plan) (all []analyze.ObjectLos
 			continue
 		}
 
+		if base != nil && g.Options.Database != nil {
+			all = append(all, effectsOfReplacement(g, base).grouped(p.ID)...)
+			continue
+		}
+
 		losses := lists.Where(p.Loses, func(l analyze.Loss) bool { return l.From > 0 && !l.Uncommitted && !l.Unextractable })
-		if base == nil || len(losses) == 0 || g.Options.Database != nil || g.Torn != nil {
+		if base == nil || len(losses) == 0 || g.Torn != nil {
 			continue
 		}
 		kept := base.RepairedObjects()

@@ -24,9 +24,18 @@ import (
 // draftFromDatabase makes SQLite files the databases of all members: the only snapshot of their directories, after the end
 // of every log and in a new term.
 func draftFromDatabase(g *state.Group, id string, w *state.Member, f *analyze.DatabaseFile) (plan.Draft, error) {
+	databases, err := readDatabases(g, w, f)
+	if err != nil {
+		return plan.Draft{}, err
+	}
+	return draftFromIntact(g, id, w, f.Name, databases)
+}
+
+// readDatabases returns the replacement for each database of w.
+func readDatabases(g *state.Group, w *state.Member, f *analyze.DatabaseFile) ([]state.Database, error) {
 	names := w.DatabaseNames()
 	if len(names) == 0 || len(names) > 1 && f.Files == nil {
-		return plan.Draft{}, fmt.Errorf("%s has %s; pass a directory with a file for each, as lastwrite extract writes it",
+		return nil, fmt.Errorf("%s has %s; pass a directory with a file for each, as lastwrite extract writes it",
 			w.Name(), prose.Count(len(names), "database"))
 	}
 
@@ -37,16 +46,16 @@ func draftFromDatabase(g *state.Group, id string, w *state.Member, f *analyze.Da
 			file = f.Files[name]
 		}
 		if file == nil { // it would be lost
-			return plan.Draft{}, fmt.Errorf("it has no SQLite file named %s", name)
+			return nil, fmt.Errorf("it has no SQLite file named %s", name)
 		}
 
 		image, err := readChecked(file, g.Options.TempFile)
 		if err != nil {
-			return plan.Draft{}, fmt.Errorf("%s%w", prose.If(file != f, "%s: ", file.Name), err)
+			return nil, fmt.Errorf("%s%w", prose.If(file != f, "%s: ", file.Name), err)
 		}
 		databases = append(databases, state.Database{Name: name, Image: image})
 	}
-	return draftFromIntact(g, id, w, f.Name, databases)
+	return databases, nil
 }
 
 // readChecked returns a file with its WAL, if that is an intact database.
@@ -207,18 +216,6 @@ func bundledDump(m *state.Member) *state.Dump {
 		return nil
 	}
 	return d
-}
-
-// draftFromOperator is the only plan if the operator names a file as the database.
-func draftFromOperator(g *state.Group, w *state.Member, f *analyze.DatabaseFile) plan.Draft {
-	p, err := draftFromDatabase(g, "restore-database", w, f)
-	if err != nil {
-		return cannotRestore(f.Name+" cannot be used as the database", err)
-	}
-	p.Origin = &audit.Origin{Source: audit.Text}
-	p.Sought = true // the file is the backup
-	p.Doubts = append(p.Doubts, "the database is replaced by "+f.Name+", which was not compared with it")
-	return p
 }
 
 func cannotRestore(title string, why error) plan.Draft {

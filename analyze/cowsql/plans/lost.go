@@ -43,7 +43,9 @@ func lostSegment(m *state.Member) string {
 	}
 	first := m.Best.End + 1
 	next := lists.First(m.Log.Stretches, func(s ondisk.Stretch) bool { return s.First >= first })
-	there := slices.ContainsFunc(slices.Concat(m.Files, m.Moved), func(f *ondisk.File) bool { return f.Name.First <= first && first <= f.Name.Last })
+	there := slices.ContainsFunc(slices.Concat(m.Files, m.Moved), func(f *ondisk.File) bool {
+		return f.Name.First <= first && first <= f.Name.Last && !f.IsGivenUp
+	})
 	if next.First <= first || there || isInTornOpenSegment(m, first) {
 		return ""
 	}

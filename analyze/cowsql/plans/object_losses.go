@@ -16,7 +16,9 @@ import (
 // keptObjects returns the objects that a plan from m keeps, nil if they cannot be read.
 func keptObjects(g *state.Group, m *state.Member, d *plan.Draft) *appobjects.Inventory {
 	switch {
-	case len(d.Nodes) == 0, g.Options.Database != nil, g.Torn != nil:
+	case len(d.Nodes) > 0 && g.Options.Database != nil:
+		return g.GivenObjects
+	case len(d.Nodes) == 0, g.Torn != nil:
 		return nil
 	case len(g.Serving) > 0 && m.Best.Dump != nil: // the server has loaded only the log
 		return m.LoggedObjects()
@@ -64,6 +66,10 @@ func (server *singleServer) ObjectLosses(plans []analyze.Plan) (all []analyze.Ob
 }
 
 func (server *singleServer) effectsOf(s *Source, d *plan.Draft) objectEffects {
+	if s.Group.Options.Database != nil {
+		return effectsOfReplacement(s.Group, s.Member)
+	}
+
 	kept := s.objects
 	if kept == nil || d != &s.drafts[0] {
 		kept = keptObjects(s.Group, s.Member, d)

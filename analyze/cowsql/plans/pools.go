@@ -21,7 +21,7 @@ const poolDirectories = "SELECT iif(i.type, 'virtual-machines/', 'containers/') 
 	"FROM instances i JOIN projects p ON p.id = i.project_id " +
 	"UNION SELECT 'custom/' || p.name || '_' || v.name FROM storage_volumes v JOIN projects p ON p.id = v.project_id"
 
-// comparePools ends a draft of Incus or LXD that gives up writes with a step that names what only the storage pools still have.
+// comparePools ends a draft of Incus or LXD that gives up writes with a step that names what only the storage pools, or only the database, have.
 func comparePools(g *state.Group, d *plan.Draft) {
 	base := g.Member(d.Base)
 	if base == nil || !base.IsIncusOrLXD() || !mayForgetObjects(g, d) {
@@ -35,7 +35,7 @@ func comparePools(g *state.Group, d *plan.Draft) {
 	for _, actions := range []*[]recovery.Action{&d.Actions, &d.Placement} {
 		for _, a := range *actions {
 			if a.Op == recovery.Start && (a.Host.UsesSystemd() || a.Host.Kind.UsesSnaps()) {
-				*actions = append(*actions, listUnknownDirectories(a.Host, admin, tool))
+				*actions = append(*actions, listDifferences(a.Host, admin, tool, !base.HasPeers()))
 			}
 		}
 	}
@@ -48,7 +48,8 @@ func mayForgetObjects(g *state.Group, d *plan.Draft) bool {
 	return isOtherState || slices.ContainsFunc(d.KnownLosses(), isOfClient)
 }
 
-func listUnknownDirectories(h *recovery.Host, admin, tool string) recovery.Action {
+// listDifferences lists the instances without a directory only if hasAllInstances: a member of a cluster lacks those of the others.
+func listDifferences(h *recovery.Host, admin, tool string, hasAllInstances bool) recovery.Action {
 	pools := recovery.Quote(path.Join(h.Data, "storage-pools"))
 	isKnown := shell.Pipe(shell.Cmd(`printf %s "$known"`), shell.Cmd(`grep -qF " ${d#*/storage-pools/*/} "`))
 	report := shell.Cmd(`printf '%s\n'`, `"`+tool+` can import $d"`)
@@ -58,8 +59,21 @@ func listUnknownDirectories(h *recovery.Host, admin, tool string) recovery.Actio
 		shell.Loop(
 			shell.Cmd("for d in", fmt.Sprintf("%[1]s/*/containers/* %[1]s/*/virtual-machines/* %[1]s/*/custom/*", pools)),
 			shell.Or(shell.Cmd(`test ! -d "$d"`), isKnown, report)))
+	if hasAllInstances {
+		code = shell.And(code, listInstancesWithoutFiles(pools))
+	}
 
-	a := do.Run{Code: code, Later: true, Does: "list the instances and volumes that only the storage pools have"}.With(step.Reads).On(h)
+	a := do.Run{Code: code, Later: true, Does: "compare the database with the storage pools"}.With(step.Reads).On(h)
 	a.NeedsServer = true
 	return a
+}
+
+// listInstancesWithoutFiles names those that were deleted or renamed by the lost writes.
+func listInstancesWithoutFiles(pools string) shell.Code {
+	hasFiles := shell.Cmd("ls -d " + pools + `/*/"$d" >/dev/null 2>&1`)
+	report := shell.Cmd(`printf '%s\n'`, `"the database lists $d, but no storage pool has it"`)
+	return shell.Pipe(
+		shell.Cmd(`printf %s "$known"`),
+		shell.Cmd(`grep -oE ' (containers|virtual-machines)/[^ ]+'`),
+		shell.Loop(shell.Cmd("while read -r d"), shell.Or(hasFiles, report)))
 }

@@ -96,7 +96,8 @@ func (r restoredHost) preparations(keepsMembers bool) []recovery.Action {
 	take := func(file string) shell.Code {
 		return shell.Cmd(recovery.Line("cp -p %s", path.Join(onHost, file)), recovery.Quote(out+"/"))
 	}
-	actions := []recovery.Action{check("check that OUT is here", "copy OUT to this directory", exists(path.Join("OUT", outputPath(r.Member, r.Path("metadata1")))))}
+	hasFiles := exists(path.Join("OUT", outputPath(r.Member, r.Path("metadata1"))))
+	actions := []recovery.Action{check("check that the files to install are on this host", "copy OUT to this directory", hasFiles)}
 	if r.Layout.Product == hostlayout.LXD && r.at.Kind.UsesSnaps() { // the steps would create the snap's directory on any host
 		const remedy = "for the package of a distribution, analyze again with --host systemd"
 		a := check("check that LXD is a snap", remedy, shell.Cmd(recovery.Line("test -d %s", path.Dir(r.at.Data))))

@@ -11,6 +11,10 @@ import (
 
 // Table describes the sources for the report. A db.bin is listed where its log needs a repair.
 func (server *singleServer) Table() (rows []analyze.DataSource) {
+	if best := server.Best; best.Group.GivenObjects != nil {
+		rows = append(rows, analyze.DataSource{Name: best.Group.Options.Database.Name, Holds: best.CountObjects(best.Group.GivenObjects), Note: "best"})
+	}
+
 	for _, s := range server.Sources {
 		log := analyze.DataSource{Name: s.SourceName(), Modified: stamp(s.LastWritten()), Index: s.end(), Holds: s.Summary.LogHolds, Note: server.note(s)}
 		if s.found != nil {
@@ -103,6 +107,8 @@ func (server *singleServer) note(s *Source) string {
 		return prose.Either(s.HasWrites(), "not usable", "no data")
 	case s.keepsMalformed():
 		return analyze.SourceMalformed
+	case s == server.Best && s.Group.GivenObjects != nil:
+		return "replaced"
 	case s == server.Best:
 		return "best"
 	case s.Summary.IsUnused && !server.Best.Summary.IsUnused:

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
@@ -48,7 +49,11 @@ func NewSingleServer(groups []*state.Group) *singleServer {
 			s.keptLog = before.Log
 			s.keptEnd = before.Best.End
 		}
-		if s.isUsable() && (s.IsIncusOrLXD() || len(groups) > 1) {
+		switch {
+		case !s.isUsable() || !s.IsIncusOrLXD() && len(groups) == 1:
+		case g.Options.Database != nil: // every draft keeps the same file, which tells no two sources apart
+			s.objects = s.RepairedObjects()
+		default:
 			s.objects = keptObjects(g, s.Member, &s.drafts[0])
 		}
 		server.Sources = append(server.Sources, s)
@@ -258,10 +263,27 @@ func (server *singleServer) isRetired(s *Source) bool {
 	case s.IsLeftover(hostlayout.SetAside) && (s.isSameDatabaseAs(current) || slices.ContainsFunc(current.Pairs, (*ondisk.Snapshot).IsImported)):
 		// The recovery has installed its replacement.
 		return true
+	case server.isBackupOfFormerHistory(s):
+		return true
 	case s.isUsable() && s.Supersedes(current):
 		return false
 	}
 	return current.isServing()
+}
+
+// isBackupOfFormerHistory reports whether a recovery has followed a backup, and the owner has kept its result.
+func (server *singleServer) isBackupOfFormerHistory(s *Source) bool {
+	current := server.Sources[0]
+	precedesRecovery := current.WasRecoveredApartFrom(s.Model) && s.LastWritten().Before(current.LastWritten())
+	if !s.IsBackup() || !s.isOpenedByServer() || !precedesRecovery {
+		return false
+	}
+
+	// A backup that is found after a lossy repair is the better source, unless the recovery has set those very writes aside.
+	wasSetAside := slices.ContainsFunc(server.Sources, func(other *Source) bool {
+		return other.IsLeftover(hostlayout.SetAside) && other.isUsable() && other.Supersedes(s)
+	})
+	return current.IsBackup() || !s.Supersedes(current) || wasSetAside && current.Load.Starts()
 }
 
 // isSameDatabaseAs is false if one of two sources comes from a start on an empty directory.
@@ -302,6 +324,9 @@ func (s *Source) weight() []int {
 // isRival reports whether the owner has to choose between a source and the best one.
 func (server *singleServer) isRival(s *Source) bool {
 	best := server.Best
+	if best.Group.Options.Database != nil { // the owner has chosen a third one
+		return false
+	}
 	if s.keepsMalformed() && best.IsMalformed() { // the copy from before its stop
 		return false
 	}
@@ -389,10 +414,16 @@ func (server *singleServer) accountForOthers(s *Source, d *plan.Draft) {
 			d.Doubts = append(d.Doubts, other.SourceName()+" has later entries that cannot be applied")
 		}
 	}
+
+	retired := lists.Where(server.Sources, func(other *Source) bool {
+		return other != s && !slices.Contains(givenUp, other) && (!s.Supersedes(other) || other.hasUnusableEntriesAfter(s))
+	})
+	losesAllOthers := s.Group.Options.Database != nil && len(d.Losses) > 0 // it gives up whatever that file lacks
+	if n := len(retired); n > 0 && !losesAllOthers {
+		d.Conditions = append(d.Conditions, prose.Join(lists.Map(retired, (*Source).SourceName))+prose.Verb(n, " has", " have")+" no writes that you still need")
+	}
+
 	for _, other := range server.Sources {
-		if other != s && !slices.Contains(givenUp, other) && (!s.Supersedes(other) || other.hasUnusableEntriesAfter(s)) {
-			d.Conditions = append(d.Conditions, other.SourceName()+" has no writes that you still need")
-		}
 		d.Superseded = slices.Concat(d.Superseded, other.Group.Reported)
 		if !slices.ContainsFunc(d.Nodes, func(n plan.Node) bool { return n.Name == other.Name() }) {
 			evidence := append(dataEvidence(other.Member), dataEvidence(s.Member)...)

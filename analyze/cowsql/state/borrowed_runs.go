@@ -25,10 +25,11 @@ func (m *Model) borrowRuns(log *overlay.Log, h *ondisk.History, donors []*Model,
 			continue
 		}
 
+		last := m.lastIndexFrom(h, donor)
 		for _, offered := range donor.runsOf(donor.Log) {
 			for at := 0; at < len(log.Runs); at++ {
 				run, ok := partBefore(log.Runs, at, offered, after)
-				if !ok {
+				if !ok || run.Last() > last {
 					continue
 				}
 

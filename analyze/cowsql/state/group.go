@@ -7,6 +7,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
+	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
 )
 
 // A Member is a node while its cluster is judged.
@@ -117,6 +118,8 @@ type Group struct {
 
 	Destination  *Member  // of a single server that was copied from its host: where a backup is installed
 	OtherSources []*Model // of a single server: its other directories and backups
+
+	GivenObjects *appobjects.Inventory // in the file of --database; nil without it, or if they cannot be read
 }
 
 // Relation returns how two members compare; the diffs are symmetric.

@@ -81,6 +81,14 @@ func (m *Model) objectsIn(databases []Database) (objects *appobjects.Inventory, 
 	return objects, isComplete
 }
 
+// ObjectsOf returns the objects in databases that would replace those of m, nil if they cannot be read.
+func (m *Model) ObjectsOf(databases []Database) *appobjects.Inventory {
+	if len(databases) > maxInventoried {
+		return nil
+	}
+	return IfComplete(m.objectsIn(databases))
+}
+
 // searchedDatabases returns the result of a replay if a search has it as its proven state, and otherwise nil.
 func (r replay) searchedDatabases() []Database {
 	isOther := func(x result) bool {

@@ -216,6 +216,7 @@ func (r *Reading) Finish(ctx context.Context) (*analyze.Node, error) {
 		}
 	}
 	d.Index()
+	findGivenUp(d)
 	if !r.kept {
 		if r.layout, err = readLayout(r.Dir, r.Candidate); err != nil {
 			errs = append(errs, err)

@@ -13,7 +13,6 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/cowsql"
 	"github.com/lastwrite/lastwrite/parse/cowsql/appobjects"
-	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 	"github.com/lastwrite/lastwrite/parse/cowsql/overlay"
 	"github.com/lastwrite/lastwrite/parse/cowsql/sqlite"
 )
@@ -295,9 +294,7 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAl
 
 	for _, holder := range append([]*Model{m}, donors...) {
 		hasSameIndexes := holder == m || m.sharesHistory(h, holder)
-		if !hasSameIndexes && holder.IsLeftover(hostlayout.SetAside) { // a recovery has left its history, whose higher ids would hide this one
-			continue
-		}
+		last := m.lastIndexFrom(h, holder) // the higher ids of another history would hide this one
 
 		history := holder.Log
 		if holder == m {
@@ -307,6 +304,8 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAl
 			r := replay{m: holder, base: &snapshot, first: 1}
 			isAsLate := func(b *overlay.Base) bool { return b.HasIndex && b.Index >= snapshot.Index }
 			switch size := r.baseSize(s.database); {
+			case snapshot.Index > last:
+				continue
 			case size > sqlite.MaxPages*ondisk.ServerPage:
 				return nil, errTooLargeToSearch
 			case size > MaxImage && !readsAll && slices.ContainsFunc(bases, isAsLate):
@@ -322,6 +321,9 @@ func (s *search) readBases(m *Model, h *ondisk.History, donors []*Model, readsAl
 			add(&overlay.Base{Name: name, Image: pages, Index: snapshot.Index, HasIndex: hasSameIndexes}, origin{holder, &snapshot})
 		}
 
+		if max(holder.Log.End, holder.Node.Position.Index) > last {
+			continue
+		}
 		if dump := holder.dumpAsBase(); dump != nil {
 			dump.Name = holder.nameFor(m, holder.DumpName())
 			add(dump, origin{holder: holder})

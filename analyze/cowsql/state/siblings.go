@@ -238,12 +238,13 @@ func (m *Model) borrowSegments(lender *Model) (err error) {
 	if r := Compare(m.Log, lender.Log); len(r.Diffs) > 0 || r.Commands < provenCommands {
 		return nil
 	}
+	last := m.lastIndexFrom(m.Log, lender)
 	for _, f := range lender.Closed {
-		isIntact := f.Begins == 0 && f.Healed == nil && f.ReadToEnd() && uint64(f.Content().Len()) == f.Promised()
+		isIntact := f.Begins == 0 && f.Healed == nil && isWhole(f)
 		if !isIntact || f.Name.Last < gap || f.Name.First > m.Log.End || m.Log.ContiguousFrom(f.Name.First) >= f.Name.Last {
 			continue
 		}
-		if m.mayBeOfLaterRun(lender, f) {
+		if f.Name.Last > last || m.mayBeOfLaterRun(lender, f) {
 			continue
 		}
 		borrowed := *f

@@ -194,6 +194,12 @@ func (m *Model) leftoverHoldings(unnumbered []ondisk.Stretch) (all []audit.Loose
 		h.WasRenamed = l.File.Name.Kind != cowsql.KindCorrupt
 		all = append(all, h)
 	}
+
+	for _, f := range m.GivenUpSegments() {
+		h := fileHolding(f)
+		h.IsSettled, h.WasRenamed = true, true
+		all = append(all, h)
+	}
 	return all
 }
 

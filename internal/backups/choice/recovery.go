@@ -229,8 +229,9 @@ func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
 		c.noteResolution(c.restore)
 	}
 	if c.hasNodes() || b.System() != "galera" {
+		isOneOfSeveral := c.hasNodes() || len(c.pointsToRestore()) > 1 // the analysis decides between them
 		c.note(analyze.Warning, where, "%s %s, from %s. For all backups, run lastwrite verify; for an earlier point, add --until",
-			prose.Either(c.hasNodes(), "the backups reach", "the steps restore"), p, p.Needs())
+			prose.Either(isOneOfSeveral, "the backups reach", "the steps restore"), p, p.Needs())
 	} else { // the page of the restore has the point
 		severity := analyze.Warning
 		if c.Target.IsSet() {
