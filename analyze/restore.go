@@ -198,6 +198,7 @@ type KeptDump struct {
 	LocksTooFew   bool `json:"locks_too_few,omitempty"`  // its LOCK TABLES omits the sequence of a default, so a server may refuse the rows
 
 	HasOtherCharset bool `json:"has_other_charset,omitempty"` // its rows are not in UTF-8, as its definitions are
+	HasInvalidDates bool `json:"has_invalid_dates,omitempty"` // its SQL mode would replace a day that its month lacks
 
 	Into string `json:"-" report:"-"` // the database for a dump that selects none, "" for any other
 }

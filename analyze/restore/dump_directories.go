@@ -19,7 +19,7 @@ type DumpDirectory struct {
 	analyze.KeptFile
 	IsOfMydumper bool
 	Databases    []string // of the application
-	PrintedFiles []string // the saved output of the job, which can set up replication and is not loaded
+	PrintedFiles []string // the saved output of the job, which can set up replication. Only its sequences are loaded
 }
 
 // IsAlias reports whether mydumper has put a name of its own in the place of one that suits no file.
@@ -79,7 +79,7 @@ func (r *restoreRun) appendDirectories() shell.Code {
 		}
 		code = append(code, recovery.Commandf("mv -T %s %s", r.stagedDirectories[i], copied))
 		for _, name := range d.PrintedFiles {
-			code = append(code, recovery.Commandf("rm %s", copied+"/"+name))
+			code = append(code, recovery.Commandf("keep_sequences %s", copied+"/"+name))
 		}
 		code = append(code, shell.Cmd(convert, ">> "+recovery.DecodedSQL))
 	}

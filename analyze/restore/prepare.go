@@ -186,6 +186,9 @@ func (r *restoreRun) appendDump() shell.Code {
 	if d.HasOtherCharset { // around a CREATE TABLE it switches only the client to UTF-8, which alters the members of an ENUM and the defaults
 		filters = append(filters, `s/^[/*!0-9 ]*SET character_set_client = \([@a-z_0-9]*\)/&, character_set_connection = \1/`)
 	}
+	if d.HasInvalidDates {
+		filters = append(filters, `s/^[/*!0-9 ]*SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE=.NO_AUTO_VALUE_ON_ZERO/&,ALLOW_INVALID_DATES/`)
+	}
 
 	if len(filters) == 0 {
 		return recovery.Commandf("cat %s >> replay.sql", r.dump)

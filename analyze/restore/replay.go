@@ -39,7 +39,7 @@ func WithReplay(bootstrap, check recovery.Action, transactions uint64) []recover
 func (r *restoreRun) replayClientOptions() string {
 	options := "--binary-mode --skip-force --skip-reconnect --max-allowed-packet=1G"
 	if len(r.directories) > 0 { // nothing has looked for programs that need their comments
-		options += " --local-infile=1" + prose.If(r.isMariaDB(), " --comments")
+		options += " --local-infile=1 --default-character-set=utf8mb4" + prose.If(r.isMariaDB(), " --comments")
 	}
 	if d := r.Set.Dump; d != nil && d.NeedsComments { // otherwise its load fails, or loses a part of a trigger
 		return options + " --comments"

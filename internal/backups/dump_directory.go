@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/internal/input/pathlist"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/binlog"
 	"github.com/lastwrite/lastwrite/parse/mysql/mydumper"
@@ -198,6 +199,7 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 
 	found := map[sqldump.TableName]int64{}
 	isUncounted := map[sqldump.TableName]bool{}
+	columns := map[sqldump.TableName]sqldump.Columns{} // the file of a definition sorts before those of its rows
 	for _, file := range d.Files {
 		table := sqldump.TableName{Database: file.Database, Table: file.Table}
 		b.filed = append(b.filed, table)
@@ -205,12 +207,12 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 			b.addFault("the dump lacks the definition of the table in " + file.Name)
 		}
 		if !file.HasRows {
-			if err := b.readDefinition(ctx, table, file); err != nil {
+			if err := b.readDefinition(ctx, table, file, columns); err != nil {
 				return err
 			}
 			continue
 		}
-		rows, isCounted, err := b.readChunk(ctx, file)
+		rows, isCounted, err := b.readChunk(ctx, table, file, columns[table])
 		if err != nil {
 			return err
 		}
@@ -230,15 +232,18 @@ func (b *Backup) readMydumperFiles(ctx context.Context, d *mydumper.Dump) error 
 	return nil
 }
 
-func (b *Backup) readDefinition(ctx context.Context, table sqldump.TableName, file mydumper.File) error {
+func (b *Backup) readDefinition(ctx context.Context, table sqldump.TableName, file mydumper.File, columns map[sqldump.TableName]sqldump.Columns) error {
 	if file.IsTable {
 		b.contentsOf(file.Database).Tables++
 		b.addRows(table, 0)
 	}
 	return b.readFile(ctx, file.Name, func(content io.Reader) error {
-		catalog, isWhole, err := mydumper.ReadDefinitions(content)
-		if !file.IsTable { // it is the stand-in of a view, or a stored program creates it
+		catalog, defined, isWhole, err := mydumper.ReadDefinitions(content)
+		if file.IsTable {
+			columns[table] = defined
+		} else { // it is the stand-in of a view, or a stored program creates it
 			catalog.Shapes, catalog.Parents = nil, nil
+			catalog.Inexact = lists.Where(catalog.Inexact, func(x sqldump.Inexactness) bool { return x.Kind == sqldump.MisspelledName })
 		}
 		b.Summary.Include(catalog, table)
 		if err == nil && !isWhole && file.IsTable {
@@ -249,10 +254,11 @@ func (b *Backup) readDefinition(ctx context.Context, table sqldump.TableName, fi
 }
 
 // readChunk counts the rows of a file of mydumper. Those of a .dat file are not counted if they do not end with a newline.
-func (b *Backup) readChunk(ctx context.Context, file mydumper.File) (rows int64, isCounted bool, err error) {
+func (b *Backup) readChunk(ctx context.Context, table sqldump.TableName, file mydumper.File,
+	columns sqldump.Columns) (rows int64, isCounted bool, err error) {
 	var s *sqldump.Summary
 	err = b.readFile(ctx, file.Name, func(content io.Reader) (err error) {
-		switch s, err = sqldump.Read(content); {
+		switch s, err = columns.ReadRows(content); {
 		case err != nil:
 			return err
 		case s.IsTruncated, s.Size == 0 && sqldump.MydumperForm.EmptyTable != sqldump.EmptyFile:
@@ -262,9 +268,17 @@ func (b *Backup) readChunk(ctx context.Context, file mydumper.File) (rows int64,
 		}
 		return nil
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return 0, false, err
+	}
+
+	b.Summary.Include(s.Catalog, table)
+	for _, masked := range s.MaskedMembers {
+		masked.Table = table
+		b.Summary.MaskedMembers = append(b.Summary.MaskedMembers, masked)
+	}
+
+	switch {
 	case s.Size == 0:
 		b.EmptyFiles = append(b.EmptyFiles, file.Name)
 		return 0, true, nil

@@ -178,7 +178,7 @@ func (p *Point) BackupSet() *analyze.BackupSet {
 			IsGalera: b.Summary.IsGalera, Size: b.Summary.Size, Completed: b.Summary.Completed.Reading, LacksRoutines: b.Summary.LacksRoutines,
 			HasWideTable: b.Summary.WideTable.Table != "", CompletedOn: b.Summary.CompletedOn, SetsStartPosition: b.Summary.SetsStartPosition,
 			NeedsComments: b.Summary.NeedsComments.Kind != "", LocksTooFew: b.Summary.LockedAlone.Table != "",
-			HasOtherCharset: b.Summary.HasOtherCharset,
+			HasOtherCharset: b.Summary.HasOtherCharset, HasInvalidDates: b.Summary.HasInvalidDates,
 		}
 		r.Dump.Into = b.defaultDatabase()
 		return r

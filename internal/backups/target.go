@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/lastwrite/lastwrite/internal/logs"
+	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/rowlog"
 )
 
@@ -14,7 +15,8 @@ func (b *Backup) start() *logs.Start {
 		s.Seqno, s.HasSeqno = b.Verdict.Seqno, b.Verdict.HasSeqno
 	}
 	if held := b.holdings(); held != nil {
-		s.Lacks, s.EndsAtLack = held.lack, b.IsOfWholeServer()
+		s.Lacks, s.EndsAtLack = held.lack, b.IsOfWholeServer() || b.IsDir // a server replays the logs of all databases on a directory too
+		s.AfterLack = prose.Either(b.IsDir, "let the job dump all that the logs write", "lastwrite dump with --table and --until gives other tables at later points")
 	}
 	if b.placement.isOwn {
 		s.OwnLog = b.placement.start

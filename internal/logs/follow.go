@@ -30,6 +30,7 @@ type Start struct {
 	// Lacks is nil if the backup has everything. With EndsAtLack, the server would stop at the first unmet need, so the replay ends there.
 	Lacks      func(Need) bool
 	EndsAtLack bool
+	AfterLack  string // the advice for that end
 }
 
 // A Course is how far the logs lead from a start.
@@ -263,7 +264,7 @@ func (f *follower) addNeeds(x Transaction) *Gap {
 		return nil
 	}
 	f.accepted.Unmet = unmet
-	return unmet[0].gapBefore(x, f.start.Name)
+	return unmet[0].gapBefore(x, f.start.Name, f.start.AfterLack)
 }
 
 // addStop returns nil unless the decoder cannot be told to stop after a transaction. It ends a domain at the first number that is not

@@ -150,12 +150,12 @@ func (f *needFinder) note(n Need) {
 }
 
 // gapBefore returns the gap at which the server would stop for an unmet need.
-func (n Need) gapBefore(x Transaction, backup string) *Gap {
+func (n Need) gapBefore(x Transaction, backup, advice string) *Gap {
 	object := DescribeObject(n.Place())
 	text := "the logs write " + object + ", which " + backup + " lacks"
 	if n.IsOfRows {
 		text = "the logs change rows of " + object + " that " + backup + " lacks"
 	}
-	text += ", so a replay fails at " + x.StartOffset().String() + "; lastwrite dump with --table and --until gives other tables at later points"
+	text += ", so a replay fails at " + x.StartOffset().String() + "; " + advice
 	return &Gap{Log: x.Log.Name, Text: text, IsOmission: true, IsUnsupported: true, Names: NamesOf(n.Place())}
 }

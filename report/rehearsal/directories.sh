@@ -26,17 +26,21 @@ sql_of_kind() {
 	for file in "$prefix".*.sql "$prefix"-schema-post.sql "$prefix"-schema-triggers.sql; do
 		[ -f "$file" ] || continue
 		case $2:$file in
+		sequence:*-schema.sql) if is_sequence "$file"; then cat "$file"; else continue; fi ;;
 		post:*-schema-post.sql | triggers:*-schema-triggers.sql) delimit_programs <"$file" ;;
-		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && note_types "$file" && define_in_utf8 <"$file" ;;
+		sequence:*-schema-sequence.sql | table:*-schema.sql | view:*-schema-view.sql) keep_values && note_addresses "$file" && define_in_utf8 <"$file" ;;
 		rows:*-schema-post.sql | rows:*-schema-triggers.sql | rows:*-schema-view.sql) continue ;;
-		rows:*) keep_values && refuse_masked "$prefix" "$file" && mark_addresses "$prefix" "$file" && locate_rows "${1%/*}" <"$file" ;;
+		rows:*) keep_values && mark_addresses "$file" && locate_rows "${1%/*}" <"$file" ;;
 		*) continue ;;
 		esac && echo && rm "$file" || return
 	done
 }
 
-# keep_values comes before each file, because mydumper 0.10 sets no SQL mode. By default, a server replaces an ID of 0.
-keep_values() { echo "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO';"; }
+# is_sequence FILE is for mydumper 0.10, which writes a sequence as a table. The default of another table may need it.
+is_sequence() { LC_ALL=C grep -aq '^) ENGINE=.* SEQUENCE=1' "$1"; }
+
+# keep_values comes before each file, because mydumper 0.10 sets no SQL mode. By default, a server replaces an ID of 0 and an invalid date.
+keep_values() { echo "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';"; }
 
 # define_in_utf8 copies a definition, which a server prints in UTF-8 whatever the job asks for. Over a connection of another
 # character set, the members of an ENUM, the defaults and the values of partitions would become other text.
@@ -45,27 +49,20 @@ define_in_utf8() {
 		-e 's|^/[*]![0-9]* SET character_set_client = \(utf8[mb34]*\)|&, character_set_connection = \1|'
 }
 
-# note_types FILE marks a table whose ENUM or SET may have lost a member: a server prints a character of four bytes there as "?".
-# It also marks one with a UUID or an IP address.
-note_types() {
-	! LC_ALL=C grep -aqE '^  .* (enum|set)[(].*[?]' "$1" || : >"${1%-schema.sql}.masked"
+# note_addresses FILE marks a table with a UUID or an IP address.
+note_addresses() {
 	! LC_ALL=C grep -aqE '^  .*. (uuid|inet[46])([ ,]|$)' "$1" || : >"${1%-schema.sql}.addresses"
 }
 
-# mark_addresses PREFIX FILE edits rows. As a binary string, the text of a UUID or an IP address would become NULL.
+# mark_addresses FILE edits rows. As a binary string, the text of a UUID or an IP address would become NULL.
 # No match begins within a value, where each quote is escaped. In other columns, such text keeps its bytes.
 mark_addresses() {
-	table=${2#"$1".} text='[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*|[0-9]+([.][0-9]+){3}'
-	[ -e "$1.${table%%.*}.addresses" ] || return 0
-	LC_ALL=C sed -E "s/([(,])(\"($text)\"|'($text)')/\\1_ascii\\2/g" "$2" >"$2.marked" && mv "$2.marked" "$2"
-}
-
-# refuse_masked PREFIX FILE makes the load fail where it would empty such a value. Other files need the lax mode for an empty ENUM value.
-refuse_masked() {
-	table=${2#"$1".}
-	if [ -e "$1.${table%%.*}.masked" ] && LC_ALL=C grep -aq "$(printf '[\360-\377]')" "$2"; then
-		echo "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES,STRICT_ALL_TABLES';"
-	fi
+	table=${1%.sql} text='[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*|[0-9]+([.][0-9]+){3}'
+	until [ -e "$table.addresses" ]; do
+		case ${table##*.} in *[!0-9]*) return 0 ;; esac
+		table=${table%.*} # that was the number of a chunk
+	done
+	LC_ALL=C sed -E "s/([(,])(\"($text)\"|'($text)')/\\1_ascii\\2/g" "$1" >"$1.marked" && mv "$1.marked" "$1"
 }
 
 locate_rows() { LC_ALL=C sed "s,^LOAD DATA LOCAL INFILE '\\(.*[.]dat\\)[.a-z]*' ,LOAD DATA LOCAL INFILE '$1/\\1' ,"; }
@@ -90,74 +87,142 @@ decompress() {
 # The triggers of --tab and --dir follow their table in its file, from this line on.
 triggers_start='^/[*]!50003 SET @saved_cs_client'
 
+# keep_sequences FILE replaces the saved output of a job with its sequences, which tables may need. They precede its programs.
+keep_sequences() {
+	mkdir printed && mv "$1" printed/ && decompress printed &&
+		LC_ALL=C sed -n -E '/^DELIMITER /q; /^(CREATE SEQUENCE |(DO|SELECT) SETVAL[(])`([^`]|``)*`[^`;]*;$/p' printed/* >>"${1%/*}/sequences" &&
+		rm -r printed
+}
+
 # sql_of_tab DIR DATABASE prints the tables and their rows, and then the triggers. It leaves the views to sql_of_views.
 sql_of_tab() {
 	decompress "$1" || return
 	printf 'SET NAMES utf8mb4, foreign_key_checks = 0;\nCREATE DATABASE %s;\nUSE %s;\n' "$2" "$2"
 	printf '%s\n' "$2" >"$1/database"
+	[ ! -f "$1/sequences" ] || cat "$1/sequences" || return
 
 	number=0
 	for file in "$1"/*.sql; do
 		[ -f "${file%.sql}.txt" ] || continue
 		number=$((number + 1)) # the name of the file must not become SQL
-		refuse_backslashes "$file" && mv "${file%.sql}.txt" "$1/rows-$number" &&
+		mv "${file%.sql}.txt" "$1/rows-$number" &&
 			LC_ALL=C sed "\\,$triggers_start,,\$d" "$file" | define_in_utf8 && load_statement "$1/rows-$number" <"$file" &&
 			LC_ALL=C sed -n "\\,$triggers_start,,\$p" "$file" >>"$1/triggers" && rm "$file" || return
 	done
 	[ ! -f "$1/triggers" ] || cat "$1/triggers"
 }
 
-# refuse_backslashes DEFINITION fails if a character of the rows may end with the byte of a backslash. The load would take it for an escape.
-refuse_backslashes() {
-	LC_ALL=C grep -aqE '(CHARSET=|CHARACTER SET )(sjis|cp932|gbk|gb18030|big5)' "$1" || return 0
-	LC_ALL=C grep -aq "$(printf '[\201-\376][\134]')" "${1%.sql}.txt" || return 0
-	printf '%s\n' "The text of ${1##*/} would be altered. Use an SQL dump, or load that table with its own CHARACTER SET." >&2
-	return 1
-}
-
 # load_statement FILE reads a table's definition. The rows have all columns, also generated and invisible ones, and unconverted bytes.
 # LOAD DATA LOCAL only warns of rows that do not fit, so a further statement fails then. An empty ENUM value has a warning of its own.
 # Those are counted in the file, because in the table a value that did not fit is empty too.
 load_statement() {
-	LC_ALL=C awk -v file="$1" -v q="'" '
+	LC_ALL=C awk -v file="$1" -v q="'" -v keeps_nul="$(printf 'a\000b\n' | awk '{ print length($0) == 3 }')" "$escape_rows"'
+		/^-- Server version/ && table == "" { escapes_bits = $0 !~ /MariaDB/ }
 		/^.[*]!40103 SET TIME_ZONE=.[+]00:00/ { is_utc = 1 }
 		table == "" && /^CREATE TABLE / && match($0, /`([^`]|``)*`/) { table = substr($0, RSTART, RLENGTH); is_inside = 1; next }
-		/^[)]/ { is_inside = 0 }
+		is_inside && /^[)]/ { is_inside = 0; table_charset = charset_in($0) }
 		is_inside && match($0, /^  `([^`]|``)*` /) {
 			column = substr($0, 3, RLENGTH - 3)
 			type = substr($0, RLENGTH + 1)
-			fields++
-			if (type ~ /^[^\047]* GENERATED ALWAYS AS /) column = "@generated"
-			else if (type ~ /^enum/ && type !~ /[(,]\047\047[,)]/) enum[++enums] = fields
+			types[++fields] = unquoted(type)
+			if (types[fields] ~ / GENERATED ALWAYS AS /) column = "@generated"
+			else if (type ~ /^enum/ && type !~ /[(,]\047\047[,)]/) is_enum[fields] = ++enums
 			else if (type ~ /^(json|uuid|inet[46])/) { # they would take a binary string for their own bytes
 				sets = sets (sets == "" ? " SET " : ", ") column " = CONVERT(@text" NR " USING utf8mb4)"
 				column = "@text" NR
 			}
 			columns = columns (columns == "" ? "" : ", ") column
 		}
-		function count_empty(line, field, found, before, i, empty) {
-			while (enums && (getline line <file) > 0) {
-				gsub(/\\./, "x", line) # a backslash is left only before a line break within a value
-				found = split(line "\t", field, "\t") - 1
-				for (i = 1; i <= enums; i++) empty += enum[i] > before && enum[i] - before <= found && field[enum[i] - before] == ""
-				before = line ~ /\\$/ ? before + found - 1 : 0
-			}
-			return sprintf("%.0f", empty)
-		}
 		END {
 			if (table == "") exit 1
+			choose_syntax()
+			if (has_nul && (enums || is_rewritten) && keeps_nul != 1) {
+				print "This awk cannot read the rows of " table ", which have NUL bytes. Install gawk or mawk." >"/dev/stderr"
+				exit 1
+			}
+			if (enums || is_rewritten) read_rows()
+
+			label = table
+			gsub(/[\047\\,]/, "?", label)
+			misfit = "CONCAT(" q "the rows of " q ", DATABASE(), " q "." label " do not fit its columns" q ")"
 			print "SET NAMES utf8mb4, sql_notes = 0, sql_mode = " q "NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES" q ", time_zone = " (is_utc ? q "+00:00" q : "DEFAULT") ";"
 			print "LOAD DATA LOCAL INFILE " q file q " INTO TABLE " table " CHARACTER SET binary (" columns ")" sets ";"
 			print "SET @warnings = @@warning_count;"
-			print "SET sql_mode = IF(@warnings > " count_empty() ", " q "the rows of the last table do not fit its columns" q ", @@sql_mode);"
-		}'
+			printf "SET sql_mode = IF(@warnings > %.0f, %s, @@sql_mode);\n", empty_enums, misfit
+		}' && { [ ! -e "$1.escaped" ] || mv "$1.escaped" "$1"; }
 }
+
+# escape_rows has the functions that give all values the escapes which LOAD DATA expects. The server has escaped nothing within a character
+# of several bytes, and MariaDB nothing in a BIT value. lastwrite verify has split the rows by the same rules.
+escape_rows='
+	function unquoted(text) {
+		gsub(/\047([^\047\\]|\\.)*\047|`[^`]*`/, "", text)
+		return text
+	}
+	function charset_in(text) {
+		text = unquoted(text)
+		return match(text, / (CHARACTER SET |CHARSET=)[a-z0-9]+/) ? substr(text, RSTART, RLENGTH) : ""
+	}
+	function choose_syntax(i, bits, charset) {
+		for (i = 1; i <= fields; i++) {
+			bits = types[i] ~ /^bit/ ? substr(types[i], 5) + 0 : 0
+			charset = charset_in(types[i]) != "" ? charset_in(types[i]) : table_charset
+			if (types[i] !~ /^([a-z]*char|[a-z]*text|enum|set)([ (,]|$)/) charset = ""
+
+			if (bits >= 4 && !escapes_bits) size[i] = int((bits + 7) / 8)
+			if (charset ~ /(sjis|cp932)$/) pair[i] = "[\201-\237\340-\374]."
+			if (charset ~ /(gbk|gb18030|big5)$/) pair[i] = "[\201-\376]."
+			is_raw[i] = size[i] || charset ~ /(ucs2|utf16|utf16le|utf32)$/
+			is_nullable[i] = types[i] !~ / NOT NULL/
+
+			has_nul = has_nul || is_raw[i] || bits && !escapes_bits
+			is_rewritten = is_rewritten || is_raw[i] || pair[i] != ""
+		}
+	}
+
+	# escape takes the text up to a tab or a line break. It leaves a backslash at the end if the value has that separator too.
+	function escape(text, i) {
+		if (is_raw[i] && is_nullable[i] && !taken && text == "\\N") return text
+		if (is_raw[i]) {
+			taken += length(text) + 1
+			gsub(/\\/, "&&", text)
+			return taken <= size[i] ? text "\\" : text
+		}
+		if (pair[i] != "" && index(text, "\\")) {
+			gsub(pair[i], "&\n", text)
+			gsub(/\\\n/, "&&", text)
+			gsub(/\n/, "", text)
+		}
+		return text
+	}
+	function ends_with_escape(text, at) {
+		for (at = length(text); at > 0 && substr(text, at, 1) == "\\";) at--
+		return (length(text) - at) % 2
+	}
+	function read_rows(line, piece, pieces, p, text, is_continued, i) {
+		i = 1
+		while ((getline line <file) > 0) {
+			pieces = split(line "\t", piece, "\t") - 1
+			for (p = 1; p <= pieces; p++) {
+				text = is_rewritten ? escape(piece[p], i) : piece[p]
+				if (is_rewritten) printf "%s%s", text, (p < pieces ? "\t" : "\n") >(file ".escaped")
+				if (text == "" && !is_continued && is_enum[i]) empty_enums++
+
+				is_continued = index(text, "\\") && ends_with_escape(text)
+				if (!is_continued) {
+					i = i % fields + 1
+					taken = 0
+				}
+			}
+		}
+	}'
 
 # sql_of_views prints the views of all directories, each after those from which it reads.
 sql_of_views() {
 	set -- dump/*/*.sql
 	[ -f "$1" ] || return 0
 
+	echo "SELECT 'lastwrite-views';"
 	LC_ALL=C awk '
 		function reads(i, j) {
 			if (index(query[i], database[j] "." name[j])) return 1

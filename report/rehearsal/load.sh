@@ -16,6 +16,16 @@ require_server() {
 		refuse "the rows need LOAD DATA LOCAL. Run SET GLOBAL local_infile = ON"
 }
 
+# explain_failure knows that nothing follows the views of --tab and --dir.
+explain_failure() {
+	if grep -q lastwrite-views output; then
+		echo "FAILED: all tables, rows and triggers are loaded, but the server refuses that view."
+		echo "If it needs a function, load the output of the job. Then give the client the .sql files of the missing views."
+	else
+		echo "FAILED: the load has stopped at that statement, and its databases are incomplete. Drop them before you try again."
+	fi
+}
+
 main() {
 	command -v "$client" >/dev/null || client=mysql
 	for program in "$client" tar $programs; do
@@ -32,8 +42,8 @@ main() {
 	require_server "$@"
 
 	# shellcheck disable=SC2086 # a list of options
-	if ! "$client" "$@" $client_options <replay.sql; then
-		echo "FAILED: the load has stopped at that statement, and its databases are incomplete. Drop them before you try again."
+	if ! "$client" "$@" $client_options <replay.sql >output; then
+		explain_failure
 		exit 1
 	fi
 	printf 'OK: the server has the dump, up to %s.\n' "$point"

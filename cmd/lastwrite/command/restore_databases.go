@@ -265,7 +265,7 @@ func printDatabase(ctx context.Context, env invocation.Env, part choice.Database
 	printRow(env, "cannot", prose.If(r.Obstacle != "", "go further, and loses its later changes: %s", r.Obstacle)+
 		prose.If(r.Obstacle != "" && part.Shortfall == "", ". For the other ways, run lastwrite dump with %s", flags))
 	printRow(env, "loses", r.Losses...)
-	printRow(env, "warning", r.Caveats...)
+	printRow(env, "warning", slices.Concat(r.Caveats, part.Dump.Inexactness(part.Name, new(analyze.Names)))...)
 
 	selection := tables.NewSelection([]string{tables.Pattern(part.Name + ".*")})
 	found, err := pointintime.FindDestructions(ctx, &part.Source.Replay, selection)

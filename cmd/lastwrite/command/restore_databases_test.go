@@ -223,6 +223,10 @@ func TestDumpAdvisesNoRehearsalThatLacksLoggedTables(t *testing.T) {
 	assert.Equal(t, 4, status, messages)
 	assert.Contains(t, messages, "--or-earlier")
 	assert.NotContains(t, messages, "--rehearse")
+
+	status, _, messages = cli.Run(t, "restore", f.dir, "--choose", "wiki_2026-12-28", "--rehearse", "-o", t.TempDir()+"/rehearse.sh")
+	assert.Equal(t, 4, status, messages)
+	assert.Contains(t, messages, "a server cannot replay them")
 }
 
 // runPrintedDump runs the command before the pipe on a page of restore, and returns its SQL.

@@ -92,9 +92,10 @@ func printDirectories(ctx context.Context, env invocation.Env, chosen *choice.Ch
 
 	databases := analyze.Gather(points, func(p *backups.Point) []string { return choice.ApplicationDatabases(p.Backup) })
 	isOfMydumper, hasLogs := points[0].Backup.IsOfMydumper(), points[0].Replay.Transactions > 0
-	lacks := prose.Either(isOfMydumper, "the accounts, the SQL modes of triggers, routines and events and the time zones of events, which get the server's, "+
-		"and any routines, triggers or events that the job did not dump",
-		"the accounts, the default character set of each database, and the routines, events and sequences, which the job printed instead")
+	lacks := prose.Either(isOfMydumper, "the accounts, and any routines, triggers or events that the job did not dump. "+
+		"The others get the server's SQL mode, and events get the time zone +00:00, whatever theirs was",
+		"the accounts, the default character set of each database, and the routines and events, which the job printed instead. "+
+			"It has the sequences only if that output is saved in the directory")
 	needs := "Use a running server without " + prose.Either(load.NeedsEmptyServer, "other", "these") + " databases."
 	loadPage{
 		headline: restorable(len(databases)), loss: lossAfter(hasLogs, boundary.LeftOutCount) + " The load lacks " + lacks + ".",

@@ -66,15 +66,15 @@ func TestATabDirectoryWithTheOutputOfItsJobAndWithMaskedBytes(t *testing.T) {
 
 	status, output := f.nightlyCheck()
 	assert.Zero(t, status, output)
-	assert.Contains(t, output, "does not load routines.sql")
+	assert.Contains(t, output, "does not load the routines and events in routines.sql")
 
 	script := filepath.Join(t.TempDir(), "load.sh")
 	status, output = f.run(nil, "restore", f.dir, "-o", script)
 	require.Zero(t, status, output)
-	assert.Contains(t, output, "does not load shop/routines.sql")
+	assert.Contains(t, output, "does not load the routines and events in shop/routines.sql")
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
-	assert.Contains(t, string(text), "rm dump/1/routines.sql")
+	assert.Contains(t, string(text), "keep_sequences dump/1/routines.sql")
 
 	f.write("shop/t.txt", []byte("\\0?'\n"))
 	status, output = f.nightlyCheck()

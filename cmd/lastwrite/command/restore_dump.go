@@ -81,6 +81,7 @@ func restoreWithoutLogs(env invocation.Env, a *invocation.Analysis, p *backups.P
 	printSection(env, b.Name)
 	printRow(env, "to", own.String())
 	printRow(env, "from", own.Needs())
+	printRow(env, "warning", b.Inexactness("", new(analyze.Names))...)
 	printRow(env, "cannot", prose.If(p.Replay.Transactions > 0 && !b.IsOfAccounts(), "replay %s. For the other ways, run lastwrite dump with%s",
 		prose.Count(p.Replay.Transactions, "later transaction"), choose+recovery.Line(" --until %s", cmp.Or(a.Options.Until, "end"))))
 

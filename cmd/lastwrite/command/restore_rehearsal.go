@@ -147,6 +147,12 @@ func rehearsePoint(ctx context.Context, source analyze.RestoreSource, p *backups
 		return restore.Rehearse(source, restore.Tally{}), nil
 	}
 
+	// The decoder prints the changes of all databases.
+	if !p.Backup.IsOfWholeServer() && p.Replay.Transactions > 0 && p.LacksLoggedTables(ctx) {
+		return restore.Rehearsal{}, noScript(invocation.ExitIncomplete, "the logs also write tables that "+p.Backup.Name+
+			" lacks, so a server cannot replay them on it\nto rehearse the dump without the logs, pass only "+recovery.Line("%s", p.Backup.Path))
+	}
+
 	changes, err := tally.Of(ctx, &p.Replay)
 	return restore.Rehearse(source, changes), err
 }

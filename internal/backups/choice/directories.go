@@ -62,7 +62,8 @@ func (c *chooser) chooseDirectories(ctx context.Context) error {
 	return nil
 }
 
-// warningsOfDirectories names the unused logs, and the other jobs: if a database of --dir has only views, each of their files counts as one.
+// warningsOfDirectories names what is inexact, the unused logs, and the other jobs:
+// if a database of --dir has only views, each of their files counts as one.
 func (c *chooser) warningsOfDirectories(points []*backups.Point) []string {
 	var others []string
 	for _, s := range c.folder.Series {
@@ -73,13 +74,18 @@ func (c *chooser) warningsOfDirectories(points []*backups.Point) []string {
 		}
 	}
 
+	var inexact []string
 	for _, p := range points {
-		others = append(others, lists.Map(p.Backup.PrintedFiles, func(name string) string { return path.Join(p.Backup.Name, name) })...)
+		for _, name := range p.Backup.PrintedFiles {
+			others = append(others, "the routines and events in "+path.Join(p.Backup.Name, name))
+		}
+		inexact = append(inexact, p.Backup.Inexactness("", new(analyze.Names))...)
 	}
 
 	omission := prose.If(len(others) > 0, "the script does not load %s", prose.JoinFirst(others, prose.MostNamed))
 	unusedLogs := lists.Map(c.folder.Unused, func(u backups.UnusedLogs) string { return u.Text })
-	return lists.Where(append([]string{omission, points[0].Caveat(), points[0].Junction()}, unusedLogs...), func(text string) bool { return text != "" })
+	warnings := slices.Concat([]string{omission, points[0].Caveat(), points[0].Junction()}, unusedLogs, inexact)
+	return lists.Where(warnings, func(text string) bool { return text != "" })
 }
 
 func (c *chooser) obstacleOfDirectories(points []*backups.Point) analyze.Obstacle {

@@ -107,6 +107,10 @@ func whyNoNode(b *backups.Backup) (cause, advice string) {
 		return "this backup cannot be restored: " + cmp.Or(b.Damage(), b.Verdict.Reason), ""
 	case !b.Loads():
 		mayBeAltered := b.Summary != nil && b.Summary.PossibleAlteration.Kind != ""
+		if b.Summary != nil && b.Summary.Obstacle.Kind != "" && !mayBeAltered {
+			return "this backup was not checked: " + b.Verdict.Reason,
+				"If there is no better backup, load its .sql files with the client, and its rows with mariadb-import and the options of the job"
+		}
 		return "this backup was not checked: " + b.Verdict.Reason,
 			prose.If(mayBeAltered, "If there is no better backup, load its .sql files with the client and its rows with mariadb-import, and check that column")
 	case !b.IsGood():

@@ -222,6 +222,9 @@ func (c *chooser) notePoint(ctx context.Context, p *backups.Point) {
 		c.note(analyze.Warning, b.Path, "taken for a backup%s. If the copies are different servers, add --backup=false",
 			prose.Either(c.folder.IsOfServer(b), " of the server", ", by the names beside it"))
 	}
+	for _, clause := range b.Inexactness("", nil) {
+		c.note(analyze.Warning, b.Path, "%s. For the names, run lastwrite verify", clause)
+	}
 	if c.isSelfExplanatory(b) || c.folder.IsOfServer(b) || b.Series.Point != p && c.restore.Point != p {
 		return
 	}

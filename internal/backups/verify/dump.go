@@ -33,7 +33,7 @@ func (e *examination) examineDump() {
 		e.assumeSuccess("--tab marks the end of neither the rows nor the run")
 		e.node.isOfTab = true
 		if len(e.PrintedFiles) > 0 {
-			e.addCaveat("a restore does not load " + shortList(e.PrintedFiles) + ", the output of the job with its routines and events")
+			e.addCaveat("a restore does not load the routines and events in " + shortList(e.PrintedFiles) + ", the output of the job")
 		}
 	case s.IsComplete:
 		e.show(fileIsReadable, "each file of the dump ends with a whole statement", path.Base(e.Path))
@@ -59,6 +59,7 @@ func (e *examination) examineDump() {
 	}
 	e.examineRefusal()
 	e.examineValues()
+	e.node.Caveats = append(e.node.Caveats, e.Inexactness("", e.names)...)
 	if s.HasSeveralPositions {
 		e.addCaveat(backups.SeveralPositions)
 	}
@@ -73,7 +74,7 @@ func (e *examination) examineDump() {
 	}
 }
 
-// statementsLoad is a premise only where the server of a dump refuses one.
+// statementsLoad is a premise only where something stops the load of a dump.
 const statementsLoad analyze.PremiseID = "backup-loads"
 
 // examineRefusal is about the statements that are whole, and still stop a load. dump and undo write their own.
@@ -99,6 +100,8 @@ func (e *examination) examineRefusal() {
 	switch s.Refusal.Kind {
 	case sqldump.HidingProgram:
 		remedy = "find out who created it, and drop it"
+	case sqldump.BinaryAddresses:
+		remedy = "let the job use --default-character-set=utf8mb4"
 	case sqldump.RepeatedTrigger, sqldump.TriggeredRows:
 		remedy = "add --skip-triggers to the part of the job that dumps the definitions, and only to that"
 	default:
@@ -120,12 +123,18 @@ func (e *examination) examineValues() {
 	const keepBytes = "add --default-character-set=binary to the job, and dump again"
 
 	switch s := e.Summary; {
+	case len(s.MaskedMembers) > 0 && s.Alteration.Kind == "" && (e.IsDir || !e.rewritesStatements): // dump and undo doubt only those tables
+		e.contradict(valuesAreIntact, "a load of the SQL dump would empty values: "+e.describeAlteration(s.MaskedMembers[0])+
+			"; write the real members into CREATE TABLE in a copy of the dump, and make physical backups", path.Base(e.Path))
 	case s.Alteration.Kind != "":
 		remedy := prose.Either(e.IsDir, keepBytes, "let no program treat the dump as text, or add --hex-blob to the job")
 		e.contradict(valuesAreIntact, "the SQL dump has destroyed binary values: "+e.describeAlteration(s.Alteration)+"; "+remedy, path.Base(e.Path))
 	case s.PossibleAlteration.Kind != "":
 		e.leaveOpen(valuesAreIntact, "the SQL dump may have altered values: if its job or an option file sets default-character-set, then "+
 			e.describeAlteration(s.PossibleAlteration)+"; "+keepBytes)
+	case s.Obstacle.Kind != "":
+		e.leaveOpen(statementsLoad, "lastwrite cannot load the SQL dump: "+prose.If(s.Obstacle.Line > 0, "from line %d on, ", s.Obstacle.Line)+
+			e.quoteTable(s.Obstacle.Table)+" "+string(s.Obstacle.Kind))
 	case s.MayBeConverted:
 		e.addCaveat("if the job or an option file sets default-character-set, question marks in the rows may stand for lost bytes; " +
 			"--default-character-set=binary rules that out")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/internal/backups"
@@ -243,6 +244,9 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 			result.Rows += insert.Rows
 			progress(insert.Size)
 			insert.Text = refused.Repair(insert.Text)
+			if t.file.HasInvalidDates {
+				insert.Session = insert.Session.WithInvalidDates()
+			}
 			return write(insert)
 		})
 	}
@@ -251,6 +255,10 @@ func (t dumpedTable) write(_ context.Context, out *output, progress func(int64))
 	}
 	if t.IsRewritten {
 		result.Doubts = []string{"another statement than INSERT changes it in the dump, and is left out"}
+	}
+	if slices.ContainsFunc(t.file.MaskedMembers, func(a sqldump.Alteration) bool { return a.Table == t.TableName }) && !out.omitsRows {
+		result.Doubts = append(result.Doubts, "the load empties values that "+string(sqldump.LostMembers)+
+			"; write the real members into CREATE TABLE in a copy of the dump")
 	}
 	if err != nil {
 		return nil, err

@@ -130,19 +130,9 @@ func TestDirectoriesLoadAndAreRehearsed(t *testing.T) {
 			source.sql("SET GLOBAL time_zone = DEFAULT")
 			assert.Equal(t, want, source.sql(stateOfDirectories))
 
-			// The server dumps this member as a question mark. The empty values must not excuse that.
-			source.sql("SET NAMES utf8mb4; CREATE TABLE shop.masked (e ENUM('🙂')) CHARSET utf8mb4; INSERT INTO shop.masked VALUES ('🙂')")
-			source.shell("mkdir -p masked/backup && cd masked && " + tt.job)
-			source.sql("DROP TABLE shop.masked")
-			rehearsalOf(t, source, "masked/backup").expect(1, "the server refuses")
-
-			if name == "tab" { // as after --fields-terminated-by
-				source.shell(`cp -r backup commas && tr '\t' , < backup/shop/child.txt > commas/shop/child.txt`)
-				rehearsalOf(t, source, "commas").expect(1, "do not fit its columns")
-
-				source.shell(`cp -r backup sjis && sed -i s/CHARSET=latin1/CHARSET=sjis/ sjis/shop/old.sql &&
-					printf '\225\134a\t0\ta\ta\n' > sjis/shop/old.txt`)
-				rehearsalOf(t, source, "sjis").expect(1, "would be altered")
+			if name == "tab" {
+				source.shell(`cp -r backup words && sed -i s/^5/five/ words/shop/child.txt`)
+				rehearsalOf(t, source, "words").expect(1, "the rows of shop.`child` do not fit its columns")
 				return
 			}
 			rehearsalOf(t, source, "backup").expect(0, "the same number of rows in each")

@@ -22,8 +22,8 @@ var (
 	// The section of a table, and the rows that were written (print_dbt_on_metadata_gstring). The names are those of its files.
 	tableSection = regexp.MustCompile("^\\[[`\"](.+)[`\"]\\.[`\"](.+)[`\"]\\]$")
 	rowCount     = regexp.MustCompile(`^[Rr]ows ?= ?(\d{1,18})$`)
-	// sqlFile has the database, the table and the kind of definition.
-	sqlFile = regexp.MustCompile(`^([^.]+?)(?:\.(.+?))?(-schema(?:-[a-z]+)?)?(?:\.\d+)*\.sql(?:\.gz|\.zst)?$`)
+	// sqlFile has the database, the table, the kind of definition and the numbers of the chunk.
+	sqlFile = regexp.MustCompile(`^([^.]+?)(?:\.(.+?))?(-schema(?:-[a-z]+)?)?((?:\.\d+)*)\.sql(?:\.gz|\.zst)?$`)
 )
 
 // maxLine is more than any set of GTIDs needs.
@@ -78,7 +78,7 @@ func Read(fsys fs.FS, dir string) (*Dump, error) {
 	for _, e := range entries {
 		if m := sqlFile.FindStringSubmatch(e.Name()); m != nil {
 			names = append(names, m)
-			definitions[[3]string(m[1:])] = true
+			definitions[[3]string(m[1:4])] = true
 		} else if e.Name() == "metadata" {
 			if err := d.readMetadata(fsys, path.Join(dir, e.Name())); err != nil {
 				return nil, err
@@ -88,6 +88,14 @@ func Read(fsys fs.FS, dir string) (*Dump, error) {
 		}
 	}
 	for _, m := range names {
+		// The name of a table can end like the number of a chunk.
+		for numbers := m[4]; numbers != ""; numbers = numbers[:strings.LastIndex(numbers, ".")] {
+			if definitions[[3]string{m[1], m[2] + numbers, "-schema"}] {
+				m[2] += numbers
+				break
+			}
+		}
+
 		has := func(kind string) bool { return definitions[[3]string{m[1], m[2], kind}] }
 		f := File{Name: m[0], Database: m[1], Table: m[2], IsTable: m[3] == "-schema" && !has("-schema-view"), HasRows: m[2] != "" && m[3] == ""}
 		f.DataFile = dataFiles[f.Name[:strings.LastIndex(f.Name, ".sql")]]
@@ -143,10 +151,10 @@ func (d *Dump) readMetadata(fsys fs.FS, name string) error {
 }
 
 // ReadDefinitions reads a file without rows, and reports whether its last statement is complete.
-func ReadDefinitions(r io.Reader) (_ sqldump.Catalog, isWhole bool, err error) {
+func ReadDefinitions(r io.Reader) (_ sqldump.Catalog, _ sqldump.Columns, isWhole bool, err error) {
 	var end tail
-	summary, err := sqldump.Read(io.TeeReader(r, &end))
-	return summary.Catalog, bytes.HasSuffix(bytes.TrimSpace(end), []byte(";")), err
+	summary, columns, err := sqldump.ReadColumns(io.TeeReader(r, &end))
+	return summary.Catalog, columns, bytes.HasSuffix(bytes.TrimSpace(end), []byte(";")), err
 }
 
 // A tail keeps the last bytes that were written.

@@ -1,6 +1,7 @@
 package sqldump
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"strings"
@@ -30,13 +31,18 @@ const (
 
 	MaskedByServer AlterationKind = "have a question mark instead of each byte that the job's character set lacks"
 	ConvertedText  AlterationKind = "are in the job's character set instead of their own"
+
+	LostMembers AlterationKind = "have an emoji or a byte that the server has printed as a question mark in the ENUM or SET"
 )
 
-// A binaryColumn sums up the values of a column whose bytes no server converts.
+// A binaryColumn sums up the values of a column whose bytes no server converts, or whose members may be masked.
 type binaryColumn struct {
 	name    string
 	size    int  // the most bytes of a value, 0 if they are not checked
 	isFixed bool // each value has that many
+
+	lostFrom byte // see table.lostFrom
+	lost     sign
 
 	long, short      sign
 	replaced, masked sign
@@ -65,17 +71,24 @@ func (c column) isBinary() bool {
 	return strings.HasSuffix(c.dataType, "binary") || strings.HasSuffix(c.dataType, "blob") || c.dataType == "bit" || slices.Contains(spatialTypes, c.dataType)
 }
 
-// findBinaryColumns looks at the first INSERT of a table, which begins here. The later ones of mysqldump have the same columns.
-func (p *parser) findBinaryColumns(t *table) {
+// findColumns looks at the first INSERT of a table, which begins here. The later ones have the same columns.
+func (p *parser) findColumns(t *table) {
 	const lookahead = 32 << 10
-	if p.Program != Mysqldump || IsSystemDatabase(t.name.Database) || !slices.ContainsFunc(t.columns, column.isBinary) {
+	if !t.isCreated {
+		t.columns, t.defaultCharset = p.defined.list, p.defined.charset
+	}
+	if IsSystemDatabase(t.name.Database) || !slices.ContainsFunc(t.columns, column.isChecked) {
 		return
 	}
 
 	columns := t.columnsOf(p.in.peek(lookahead))
+	t.noteOmitted(columns)
 	t.binary = make([]*binaryColumn, len(columns))
 	for i, c := range columns {
-		if !c.isBinary() {
+		if lostFrom := t.lostFrom(c, p.charset); lostFrom > 0 {
+			t.binary[i] = &binaryColumn{name: c.name, lostFrom: lostFrom}
+		}
+		if !c.isBinary() || p.Program != Mysqldump {
 			continue
 		}
 
@@ -177,12 +190,16 @@ func (c *binaryColumn) alteration(isText bool) (AlterationKind, sign) {
 	return "", sign{}
 }
 
-// summarizeAlteration finds the first column whose values were altered.
+// summarizeAlteration finds the first column whose values were altered, and all whose members were.
 func (p *parser) summarizeAlteration() {
 	for _, t := range p.tables {
 		for _, column := range t.binary {
 			if column == nil {
 				continue
+			}
+
+			if column.lost.count > 0 {
+				p.MaskedMembers = append(p.MaskedMembers, Alteration{LostMembers, column.lost.line, t.name, column.name})
 			}
 
 			kind, evidence := column.alteration(!p.in.encoding.isInvalid)
@@ -191,6 +208,7 @@ func (p *parser) summarizeAlteration() {
 			}
 		}
 	}
+	slices.SortStableFunc(p.MaskedMembers, func(a, b Alteration) int { return cmp.Compare(a.Line, b.Line) })
 }
 
 // An encodingCheck finds out whether a text that comes in parts is UTF-8.

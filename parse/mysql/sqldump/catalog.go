@@ -18,6 +18,8 @@ type Catalog struct {
 	Shapes map[TableName]uint32
 	// Parents has the tables to which the foreign keys of each table refer, sorted and unique.
 	Parents map[TableName][]TableName
+
+	Inexact []Inexactness // sorted and unique
 }
 
 // An Object is a stored object that a dump creates. The rows of mysql.proc and mysql.event do not count.
@@ -73,6 +75,8 @@ func (p *parser) noteDefinition(text []byte, created *table) {
 		p.noteObject(object)
 		if object.Kind == Trigger {
 			p.checkTrigger(object, text)
+		} else if object.Kind == Event {
+			p.noteEventName(object, text)
 		}
 	} else if bytes.Contains(bytes.ToUpper(text), []byte("REFERENCES")) { // phpMyAdmin adds foreign keys with ALTER TABLE
 		p.noteParents(ddl.Parse(string(text), p.database))
@@ -169,6 +173,12 @@ func (c *Catalog) Include(file Catalog, filed TableName) {
 		object.Database = cmp.Or(object.Database, filed.Database)
 		c.Objects = append(c.Objects, object)
 	}
+	for _, inexact := range file.Inexact {
+		if inexact.Table.Database = filed.Database; inexact.Kind != MisspelledName {
+			inexact.Table = filed
+		}
+		c.Inexact = append(c.Inexact, inexact)
+	}
 	for _, shape := range file.Shapes {
 		c.Shapes[filed] = shape
 	}
@@ -179,12 +189,15 @@ func (c *Catalog) Include(file Catalog, filed TableName) {
 	}
 }
 
-// Sort puts the objects and the parents in order, and removes repetitions.
+// Sort puts the lists in order, and removes repetitions.
 func (c *Catalog) Sort() {
 	slices.SortFunc(c.Objects, func(a, b Object) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), compareNames(a.TableName, b.TableName), cmp.Compare(a.On, b.On))
 	})
 	c.Objects = slices.Compact(c.Objects)
+
+	slices.SortFunc(c.Inexact, compareInexactness)
+	c.Inexact = slices.Compact(c.Inexact)
 
 	for child, parents := range c.Parents {
 		slices.SortFunc(parents, compareNames)

@@ -16,6 +16,31 @@ type column struct {
 	charset  string // "" if it has that of its table
 
 	isGenerated, isVirtual, isInvisible, isJSON bool
+
+	isNullable bool
+	isPeriod   bool // the server sets it to the start or the end of a version
+	isRowEnd   bool
+
+	hasQuestionInMember, hasQuestionInDefault bool
+	highestInMember                           byte
+}
+
+func (c column) hasMembers() bool { return c.dataType == "enum" || c.dataType == "set" }
+
+func (c column) isText() bool {
+	return strings.HasSuffix(c.dataType, "char") || strings.HasSuffix(c.dataType, "text") || c.hasMembers()
+}
+
+// isAddress reports whether the server takes a binary string for the bytes of a value, although it prints that as text.
+func (c column) isAddress() bool {
+	return c.dataType == "uuid" || c.dataType == "inet4" || c.dataType == "inet6"
+}
+
+// isChecked reports whether the column matters after the definition of its table.
+func (c column) isChecked() bool {
+	mayBeInexact := c.isRounded() || c.isInvisible || c.hasQuestionInMember || c.hasQuestionInDefault
+	mayBeRefused := c.isGenerated || c.isJSON || c.isAddress()
+	return mayBeInexact || mayBeRefused || c.isBinary()
 }
 
 // maxColumns is the limit of the servers.
@@ -44,7 +69,34 @@ func (t *table) noteColumn(line []byte) {
 	c.isVirtual = c.isGenerated && !bytes.Contains(words, []byte(") STORED"))
 	c.isInvisible = bytes.Contains(words, []byte(" INVISIBLE"))
 	c.isJSON = c.dataType == "json"
+	c.isNullable = !bytes.Contains(words, []byte(" NOT NULL"))
+	c.isPeriod = bytes.Contains(words, []byte(" GENERATED ALWAYS AS ROW "))
+	c.isRowEnd = bytes.Contains(words, []byte(" GENERATED ALWAYS AS ROW END"))
+	c.noteStrings(rest)
+
 	t.columns = append(t.columns, c)
+	t.hasBareNames = t.hasBareNames || !hasPrefix(line, "  `")
+}
+
+// noteStrings looks at the members and the default in the definition of a column.
+func (c *column) noteStrings(definition []byte) {
+	isInMembers := c.hasMembers()
+	for at := 0; at < len(definition); at++ {
+		isInMembers = isInMembers && definition[at] != ')'
+		if definition[at] != '\'' {
+			continue
+		}
+
+		end := min(closingQuote(definition, at), len(definition))
+		text := definition[at:end]
+		if isInMembers {
+			c.hasQuestionInMember = c.hasQuestionInMember || bytes.ContainsRune(text, '?')
+			c.highestInMember = max(c.highestInMember, slices.Max(text))
+		} else if strings.HasSuffix(c.dataType, "char") && bytes.HasSuffix(definition[:at], []byte(" DEFAULT ")) {
+			c.hasQuestionInDefault = bytes.ContainsRune(text, '?')
+		}
+		at = end
+	}
 }
 
 // withoutQuoted removes the strings and names of a line: a comment or a default may have any words.
@@ -109,17 +161,13 @@ func (c column) reservedBytes(charset string) int {
 // endDefinition takes the last line of a definition. Only the columns of a table whose values are checked are needed afterwards.
 func (p *parser) endDefinition(t *table, line []byte) {
 	t.defaultCharset = submatch(columnCharset, withoutQuoted(line))
+	t.isVersioned = bytes.Contains(withoutQuoted(line), []byte(" WITH SYSTEM VERSIONING"))
 	if p.WideTable.Table == "" && t.isTooWide(t.defaultCharset) {
 		p.WideTable = t.name
 	}
 
-	if len(p.tables) == 1 { // it may be that of a TabReader
-		return
+	// The rows of a single table may follow in another file.
+	if len(p.tables) > 1 && !slices.ContainsFunc(t.columns, column.isChecked) {
+		t.columns = nil
 	}
-	for _, c := range t.columns {
-		if c.isGenerated || c.isJSON || c.isBinary() {
-			return
-		}
-	}
-	t.columns = nil
 }

@@ -38,6 +38,9 @@ type table struct {
 	samples      []uint32
 
 	defaultCharset string
+	isVersioned    bool
+	hasBareNames   bool     // as after --skip-quote-names
+	omitted        []string // the invisible columns that its rows lack
 
 	triggers         []string // that exist at this point of a load
 	hasInsertTrigger bool
@@ -110,6 +113,16 @@ func (p *parser) tableNamed(text []byte) *table {
 	}
 	p.tables[name].hasAppliedGTIDs = name.hasAppliedGTIDs()
 	return p.tables[name]
+}
+
+// onlyTable returns nil unless the text has exactly one.
+func (p *parser) onlyTable() *table {
+	for _, t := range p.tables {
+		if len(p.tables) == 1 {
+			return t
+		}
+	}
+	return nil
 }
 
 func (p *parser) enterDatabase(name string, isSelected bool) {
@@ -190,6 +203,7 @@ func (p *parser) noteStatement(line []byte) *table {
 	if name, isLock := bytes.CutPrefix(line, []byte("LOCK TABLES ")); isLock {
 		p.noteLock(name)
 	}
+	p.hasHistory = p.hasHistory || bytes.Contains(line, []byte("system_versioning_insert_history=1"))
 
 	const alterKeys = "/*!40000 ALTER TABLE "
 	switch {
@@ -275,6 +289,11 @@ func (p *parser) summarize() {
 	p.summarizeAppliedGTIDs()
 	p.summarizeOmissions()
 	p.summarizeAlteration()
+	for name, t := range p.tables {
+		if !IsSystemDatabase(name.Database) {
+			p.Inexact = append(p.Inexact, p.inexactnessOf(t)...)
+		}
+	}
 	p.Sort()
 	if p.HasSeveralPositions {
 		p.LogFile, p.LogOffset, p.GTIDs, p.GTIDSet = "", 0, "", ""

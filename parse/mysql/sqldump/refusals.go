@@ -34,6 +34,9 @@ const (
 	TriggeredRows   RefusalKind = "has rows after a trigger of their table, so the load would change or add rows"
 )
 
+// BinaryAddresses is no refusal either: the server only warns (measured with MariaDB 10.11).
+const BinaryAddresses RefusalKind = "has UUIDs or IP addresses in the character set binary, which the server stores as NULL"
+
 // HidingProgram is no refusal of the server: the client would run a part of the program's text with the privileges of the load.
 const HidingProgram RefusalKind = "ends a stored program that could hide another statement"
 
@@ -104,6 +107,14 @@ func (p *parser) checkDefinition(t *table) {
 func (p *parser) checkValues(t *table) {
 	const lookahead = 32 << 10
 	isBinary := p.charset == "binary"
+	if isBinary && p.Program == Mysqldump && slices.ContainsFunc(t.columns, column.isAddress) {
+		for number, c := range t.columnsOf(p.in.peek(lookahead)) {
+			if c.isAddress() && !c.isGenerated {
+				p.refuseValue(BinaryAddresses, t, number)
+			}
+		}
+	}
+
 	isSuspect := func(c column) bool { return c.isGenerated || c.isJSON && isBinary }
 	if p.Program != Mysqldump || !slices.ContainsFunc(t.columns, isSuspect) || !p.isOfMySQL(5) {
 		return
@@ -139,13 +150,15 @@ func (p *parser) refuseValue(kind RefusalKind, t *table, number int) {
 // columnsOf returns the columns for which an INSERT has values, nil if its text ends within their list.
 func (t *table) columnsOf(insert []byte) []column {
 	_, rest, _ := bytes.Cut(insert, []byte(" INTO "))
-	_, rest = cutName(rest)
-	if !hasPrefix(rest, " (") {
+	if _, rest = cutName(rest); hasPrefix(rest, ".") {
+		_, rest = cutName(rest[len("."):])
+	}
+	if rest = bytes.TrimLeft(rest, " \r\n"); !hasPrefix(rest, "(") {
 		return slices.DeleteFunc(slices.Clone(t.columns), func(c column) bool { return c.isInvisible })
 	}
 
 	var named []column
-	for rest = rest[len(" ("):]; len(named) < len(t.columns); rest = rest[len(", "):] {
+	for rest = rest[len("("):]; len(named) < len(t.columns); rest = bytes.TrimPrefix(rest[len(","):], []byte(" ")) {
 		var name string
 		name, rest = cutName(rest)
 		at := slices.IndexFunc(t.columns, func(c column) bool { return c.name == name })
@@ -154,7 +167,7 @@ func (t *table) columnsOf(insert []byte) []column {
 		}
 
 		named = append(named, t.columns[at])
-		if !hasPrefix(rest, ", ") {
+		if !hasPrefix(rest, ",") {
 			return named
 		}
 	}
@@ -177,7 +190,7 @@ func (r RefusedValues) Repair(insert string) string {
 		case GeneratedValues:
 			repaired.WriteString(insert[copied:v.start] + "DEFAULT")
 			copied = v.end
-		case BinaryJSON:
+		case BinaryJSON, BinaryAddresses:
 			repaired.WriteString(insert[copied:v.start] + "CONVERT(" + insert[v.start:v.end] + " USING utf8mb4)")
 			copied = v.end
 		default:

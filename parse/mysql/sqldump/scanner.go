@@ -142,8 +142,13 @@ func (s *scanner) endCapture() []byte {
 const maxPeeked = 1024
 
 // peekLine returns the beginning of the rest of the line.
-func (s *scanner) peekLine() []byte {
-	line, _, _ := bytes.Cut(s.peek(maxPeeked), newline)
+func (s *scanner) peekLine() []byte { return s.peekLineUpTo(maxPeeked) }
+
+// peekLongLine is for the definition of a column, whose members precede its character set.
+func (s *scanner) peekLongLine() []byte { return s.peekLineUpTo(32 << 10) }
+
+func (s *scanner) peekLineUpTo(length int) []byte {
+	line, _, _ := bytes.Cut(s.peek(length), newline)
 	return bytes.TrimSuffix(line, []byte("\r"))
 }
 

@@ -55,6 +55,12 @@ func (s Session) Script() string {
 		"/*M!101100 SET system_versioning_insert_history = " + cmp.Or(s.insertsHistory, "0") + " */;\n"
 }
 
+// WithInvalidDates returns a session for rows that keeps a day which its month lacks.
+func (s Session) WithInvalidDates() Session {
+	s.mode = "'ALLOW_INVALID_DATES," + strings.TrimPrefix(cmp.Or(s.mode, "'NO_AUTO_VALUE_ON_ZERO'"), "'")
+	return s
+}
+
 // altersDefinitions reports whether the text is UTF-8 and the connection is not. mysqldump switches only the first for a CREATE TABLE,
 // so the members of an ENUM, the defaults and the values of partitions would become other text.
 func (s Session) altersDefinitions() bool {

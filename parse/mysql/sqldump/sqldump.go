@@ -69,7 +69,12 @@ type Summary struct {
 	// UnreadCharset is the dump's character set if that, and no damage, may be the cause of Flaw or UndefinedLine.
 	UnreadCharset string
 
+	HasInvalidDates bool // a string looks like a date that its own SQL mode would replace with zeros
+
+	Obstacle   Obstacle   // of --tab, the first one
 	Alteration Alteration // the first one
+	// MaskedMembers has the columns whose values a load would empty, because their definition lacks a member. It is sorted by line.
+	MaskedMembers []Alteration
 	// PossibleAlteration has values of --tab that look altered, although a server can hold them.
 	PossibleAlteration Alteration
 	MayBeConverted     bool // the rows of --tab have question marks in ordinary text, where a conversion would put them too
@@ -130,13 +135,39 @@ func Read(r io.Reader) (*Summary, error) {
 	return p.Summary, err
 }
 
+// Columns are those of a table whose rows are in other files. The zero value has none.
+type Columns struct {
+	list    []column
+	charset string
+}
+
+// ReadColumns is Read for a file that defines one table.
+func ReadColumns(r io.Reader) (*Summary, Columns, error) {
+	p, err := readWith(r, nil)
+	if t := p.onlyTable(); t != nil && slices.ContainsFunc(t.columns, column.isChecked) {
+		return p.Summary, Columns{t.columns, t.defaultCharset}, err
+	}
+	return p.Summary, Columns{}, err
+}
+
+// ReadRows is Read for a file with rows of their table.
+func (c Columns) ReadRows(r io.Reader) (*Summary, error) {
+	p, err := readAfter(c, r, nil)
+	return p.Summary, err
+}
+
 func readWith(r io.Reader, splitter *splitter) (*parser, error) {
+	return readAfter(Columns{}, r, splitter)
+}
+
+func readAfter(defined Columns, r io.Reader, splitter *splitter) (*parser, error) {
 	raw := bufio.NewReaderSize(r, HeadSize)
 	head, headErr := raw.Peek(HeadSize)
 	mark := head[:min(len(head), 4)]
 	s := &Summary{Head: ReadHead(head), LacksEndMark: true, IsUTF16: bytes.HasPrefix(mark, []byte("\xff\xfe")) || bytes.HasPrefix(mark, []byte("\xfe\xff"))}
 	s.IsUTF16 = s.IsUTF16 || bytes.Count(mark, []byte{0}) == 2
 	p := newParser(s, syntax{delimiter: ";"}, splitter)
+	p.defined = defined
 	if p.isOtherProgram() {
 		s.LacksEndMark = s.ending == nil || s.isEndingOptional
 		p.enterDatabase(s.Database, false)

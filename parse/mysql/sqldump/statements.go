@@ -33,6 +33,7 @@ type parser struct {
 	in *scanner
 
 	hasRoutines bool // a section for them, which may be empty
+	hasHistory  bool // of system-versioned tables
 	isInDump    bool // after a header, and before its closing line
 	charset     string
 	rows        int64           // of all tables so far
@@ -53,6 +54,7 @@ type parser struct {
 	isOfSource bool                   // a comment has announced the position of a replica's source
 	applied    map[string]appliedGTID // by domain
 
+	defined  Columns   // of a table that it has rows of, and does not create
 	splitter *splitter // nil unless the statements are wanted
 }
 
@@ -183,6 +185,7 @@ func (p *parser) readStatement(created *table) (isWhole bool) {
 				created.storesRows = created.isInnoDB || hasPrefix(line, ") ENGINE=MyISAM") || hasPrefix(line, ") ENGINE=Aria")
 				p.endDefinition(created, line)
 			} else if created != nil {
+				line = p.in.peekLongLine()
 				created.noteColumn(line)
 			}
 			if m := wideCharset.FindSubmatch(line); m != nil && created != nil {
@@ -207,7 +210,7 @@ func (p *parser) readInsert(line []byte) (isWhole bool) {
 	t := p.tableNamed(target)
 	if t.firstRowLine == 0 {
 		t.firstRowLine = p.in.line()
-		p.findBinaryColumns(t)
+		p.findColumns(t)
 	}
 	p.checkValues(t)
 	if t.hasInsertTrigger {
@@ -318,7 +321,7 @@ func (p *parser) readRow(t *table) (values int) {
 	for values = 1; ; {
 		switch c, _ := p.in.skipTo(rowStops); c {
 		case '\'':
-			if !p.readString(t, values-1) {
+			if !p.readString(t, values-1, c) {
 				return 0
 			}
 		case ',':
@@ -338,15 +341,19 @@ func (p *parser) readRow(t *table) (values int) {
 }
 
 // readString skips the value with a number in its row, and reports whether it is closed.
-func (p *parser) readString(t *table, number int) bool {
-	if number < len(t.binary) && t.binary[number] != nil {
-		return p.readBinary(t.binary[number])
+func (p *parser) readString(t *table, number int, quote byte) bool {
+	p.noteDate()
+	switch {
+	case number >= len(t.binary) || t.binary[number] == nil:
+		return p.in.skipQuoted(quote, p.Program != Mysqldump, true)
+	case t.binary[number].lostFrom > 0:
+		return p.readMember(t.binary[number], quote)
 	}
-	return p.in.skipQuoted('\'', false, true)
+	return p.readBinary(t.binary[number])
 }
 
 // readExpressions is readRow for the other programs, which also write calls of functions, double quotes and newlines in strings.
-func (p *parser) readExpressions(*table) (values int) {
+func (p *parser) readExpressions(t *table) (values int) {
 	if !p.in.accept("(") {
 		return 0
 	}
@@ -357,7 +364,7 @@ func (p *parser) readExpressions(*table) (values int) {
 		case !ok, c == ';':
 			return 0
 		case c == '\'', c == '"':
-			if !p.in.skipQuoted(c, true, true) {
+			if !p.readString(t, values-1, c) {
 				return 0
 			}
 			continue

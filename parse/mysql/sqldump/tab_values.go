@@ -1,9 +1,7 @@
 package sqldump
 
 import (
-	"bytes"
 	"cmp"
-	"io"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -13,69 +11,39 @@ import (
 // and even in an option file, the server converts all values to it, and a binary one gets a question mark for each byte that does not
 // fit (client/mysqldump.c dump_table; measured with MariaDB 10.11). The definitions are the same in both cases, so only the rows tell.
 
-// A TabReader reads the files of one directory: each definition, and then its rows.
-type TabReader struct {
-	charset  string // of SET NAMES
-	defined  *table // nil if the last definition has none
-	encoding encodingCheck
-	columns  []*tabColumn
-}
-
-// A tabColumn sums up the values of a column that a conversion can change.
+// A tabColumn sums up the values of a column.
 type tabColumn struct {
 	binaryColumn
-	table       TableName
-	charset     string // "" for a binary column
-	isNeverText bool
+	table    TableName
+	isString bool
+	isWide   bool
+	isRowEnd bool
+
+	isConvertible bool   // a conversion can change its values
+	charset       string // "" for a binary column
+	isNeverText   bool
 
 	converted       sign
 	hasQuestionMark bool
+
+	sharesNull bool // one of its values is written as NULL is
+	hasNull    bool
 }
 
-// ReadDefinition reads a file with SQL. isPrinted says that it is the saved standard output of the job, which has no closing line.
-func (t *TabReader) ReadDefinition(r io.Reader) (_ *Summary, isPrinted bool, err error) {
-	p, err := readWith(r, nil)
-	t.defined = nil
-	for _, defined := range p.tables {
-		t.defined, t.charset = defined, cmp.Or(p.charset, "utf8mb4")
-	}
+func (t *TabReader) newColumn(table TableName, c column, syntax valueSyntax) *tabColumn {
+	checked := &tabColumn{name: c.name, table: table, isString: c.isText() || c.isBinary() && c.dataType != "bit", isWide: syntax.unit > 0}
+	checked.lostFrom = t.defined.lostFrom(c, t.charset)
+	checked.isRowEnd = c.isRowEnd
 
-	// The file of a killed job can be empty or end early, so it takes something that only that output has.
-	isView := func(o Object) bool { return o.Kind == View }
-	isOfTable := p.Server != "" || p.isInDump || t.defined != nil || slices.ContainsFunc(p.Objects, isView)
-	hasOutput := p.hasRoutines || p.HasObjects || p.LogFile+p.GTIDSet != ""
-	return p.Summary, !isOfTable && hasOutput && !p.IsTruncated, err
-}
+	const bitsOfNull = 15 // of \N as a number
+	checked.sharesNull = syntax.isRaw && syntax.size == 2 && c.length >= bitsOfNull && !c.isGenerated
 
-// ReadRows is CountTextRows for the table of the last definition.
-func (t *TabReader) ReadRows(name TableName, r io.Reader) (rows int64, isComplete bool, err error) {
-	values := &tabValues{reader: t, line: 1}
-	if t.defined != nil && !IsSystemDatabase(name.Database) {
-		for i, c := range t.defined.columns {
-			if checked := t.newColumn(name, c); checked != nil {
-				values.columns = append(append(values.columns, make([]*tabColumn, i-len(values.columns))...), checked)
-				t.columns = append(t.columns, checked)
-			}
-		}
-	}
-	return CountTextRows(io.TeeReader(r, values))
-}
-
-// newColumn returns nil if a conversion keeps all values.
-func (t *TabReader) newColumn(table TableName, c column) *tabColumn {
-	checked := &tabColumn{name: c.name, table: table}
-	isText := strings.HasSuffix(c.dataType, "char") || strings.HasSuffix(c.dataType, "text") || c.dataType == "enum" || c.dataType == "set"
-	charset := cmp.Or(c.charset, t.defined.defaultCharset, t.charset)
-
-	switch {
+	switch charset := cmp.Or(c.charset, t.defined.defaultCharset, t.charset); {
 	case c.isGenerated, c.dataType == "bit" && c.length < 8:
-		return nil
 	case c.isBinary() && t.charset != "latin1": // in which each byte is a character
-		checked.isNeverText = c.dataType == "bit" || slices.Contains(spatialTypes, c.dataType)
-	case isText && charset != t.charset && charset != "binary":
-		checked.charset = charset
-	default:
-		return nil
+		checked.isConvertible, checked.isNeverText = true, c.dataType == "bit" || slices.Contains(spatialTypes, c.dataType)
+	case c.isText() && charset != t.charset && charset != "binary":
+		checked.isConvertible, checked.charset = true, charset
 	}
 	return checked
 }
@@ -84,106 +52,36 @@ func isUTF8(charset string) bool { return strings.HasPrefix(charset, "utf8") }
 
 // isUnconverted reports whether the files so far prove that.
 func (t *TabReader) isUnconverted() bool {
-	return t.charset == "binary" || isUTF8(t.charset) && t.encoding.isInvalid
+	return t.charset == "binary" || t.hasRawBytes || isUTF8(t.charset) && t.encoding.isInvalid
 }
 
-// Summarize adds what the values of all tables show.
-func (t *TabReader) Summarize(s *Summary) {
-	if t.isUnconverted() {
+// endsOfCurrentRows are the beginnings of the largest TIMESTAMP, before and since MariaDB 11.5, and of the largest ID of a transaction.
+var endsOfCurrentRows = []string{"2038", "2106", "1844"}
+
+func (t *TabReader) noteValue(c *tabColumn, v *tabValue, line int64) {
+	if v.isNull {
+		c.hasNull = true
 		return
 	}
 
-	for _, c := range t.columns {
-		at := func(kind AlterationKind, evidence sign) Alteration {
-			return Alteration{kind, evidence.line, c.table, c.name}
-		}
-		switch kind, evidence := c.alteration(true); {
-		case kind != "":
-			s.Alteration = cmp.Or(s.Alteration, at(MaskedByServer, evidence))
-		case c.masked.count > 0:
-			s.PossibleAlteration = cmp.Or(s.PossibleAlteration, at(MaskedByServer, c.masked))
-		case c.converted.count > 0:
-			s.PossibleAlteration = cmp.Or(s.PossibleAlteration, at(ConvertedText, c.converted))
-		case c.hasQuestionMark && (c.charset == "" || isNarrower(t.charset, c.charset)):
-			s.MayBeConverted = true
-		}
+	isQuoted := v.length > 1 && v.head[0] == v.last && (v.last == '"' || v.last == '\'')
+	if isQuoted || c.isString {
+		t.quotes.note(c.table, isQuoted)
+	}
+	c.noteMember(v.highest, line)
+	if c.isRowEnd && !slices.Contains(endsOfCurrentRows, string(v.head[:])) {
+		t.hasPastRows = true
+	}
+
+	// In converted text, the server would have escaped a NUL.
+	t.hasRawBytes = t.hasRawBytes || c.isWide && v.characters < v.length
+	if c.isConvertible {
+		c.noteConversion(v, line, t.charset)
 	}
 }
 
-// tabValues splits a file of rows into its values.
-type tabValues struct {
-	reader  *TabReader
-	columns []*tabColumn // by the number of the value in a row, with nil for the others
-
-	line      int64
-	number    int
-	isEscaped bool
-	value     tabValue
-}
-
-type tabValue struct {
-	characters, questionMarks int // without NUL
-	controls                  uint32
-	hasHighByte               bool
-}
-
-func (v *tabValues) Write(text []byte) (int, error) {
-	if v.reader.isUnconverted() {
-		return len(text), nil
-	}
-
-	// The server takes a surrogate for a character. With the first byte before theirs, they are valid here too.
-	v.reader.encoding.add(bytes.ReplaceAll(text, []byte{0xed}, []byte{0xec}))
-	for i := 0; i < len(text) && len(v.columns) > 0; i++ {
-		v.addByte(text[i])
-	}
-	return len(text), nil
-}
-
-func (v *tabValues) addByte(c byte) {
-	isEscaped := v.isEscaped
-	v.isEscaped = c == '\\' && !isEscaped
-
-	switch {
-	case v.isEscaped, isEscaped && c == 'N':
-	case isEscaped && c == '0':
-		v.value.controls |= 1
-	case !isEscaped && (c == '\t' || c == '\n'):
-		v.endValue()
-		if c == '\n' {
-			v.number = 0
-		}
-	default:
-		v.value.add(c)
-	}
-	if c == '\n' {
-		v.line++
-	}
-}
-
-func (v *tabValue) add(c byte) {
-	v.characters++
-	switch {
-	case c == '?':
-		v.questionMarks++
-	case c >= utf8.RuneSelf:
-		v.hasHighByte = true
-	case c < ' ':
-		v.controls |= 1 << c &^ textControls
-	}
-}
-
-func (v *tabValues) endValue() {
-	if v.number < len(v.columns) && v.columns[v.number] != nil {
-		v.columns[v.number].note(v.value, v.line, v.reader.charset)
-	}
-	v.number++
-	v.value = tabValue{}
-}
-
-func (c *tabColumn) note(v tabValue, line int64, dumpCharset string) {
+func (c *tabColumn) noteConversion(v *tabValue, line int64, dumpCharset string) {
 	c.hasQuestionMark = c.hasQuestionMark || v.questionMarks > 0
-	isWide := slices.Contains([]string{"ucs2", "utf16", "utf16le", "utf32"}, c.charset)
 
 	switch {
 	case c.charset == "":
@@ -193,7 +91,31 @@ func (c *tabColumn) note(v tabValue, line int64, dumpCharset string) {
 	case isUTF8(c.charset) && isUTF8(dumpCharset): // their characters have the same bytes
 	case isUTF8(c.charset) && v.questionMarks > 0: // only a job that converts has such a character set
 		c.masked.add(line, v.questionMarks, 0)
-	case isWide && v.characters > 0 && v.controls == 0, !isWide && v.hasHighByte:
+	case c.isWide && v.characters > 0 && v.controls == 0, !c.isWide && v.highest >= utf8.RuneSelf:
 		c.converted.add(line, 1, 0)
+	}
+}
+
+func (t *TabReader) summarizeColumn(c *tabColumn, s *Summary) {
+	at := func(kind AlterationKind, evidence sign) Alteration {
+		return Alteration{kind, evidence.line, c.table, c.name}
+	}
+	if c.lost.count > 0 {
+		s.MaskedMembers = append(s.MaskedMembers, at(LostMembers, c.lost))
+	}
+	if c.sharesNull && c.hasNull {
+		s.Inexact = append(s.Inexact, Inexactness{AmbiguousNull, c.table, c.name})
+	}
+
+	switch kind, evidence := c.alteration(true); {
+	case t.isUnconverted():
+	case kind != "":
+		s.Alteration = cmp.Or(s.Alteration, at(MaskedByServer, evidence))
+	case c.masked.count > 0:
+		s.PossibleAlteration = cmp.Or(s.PossibleAlteration, at(MaskedByServer, c.masked))
+	case c.converted.count > 0:
+		s.PossibleAlteration = cmp.Or(s.PossibleAlteration, at(ConvertedText, c.converted))
+	case c.hasQuestionMark && (c.charset == "" || isNarrower(t.charset, c.charset)):
+		s.MayBeConverted = true
 	}
 }

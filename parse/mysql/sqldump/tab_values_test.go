@@ -16,14 +16,14 @@ func TestConvertedTabValues(t *testing.T) {
 	for name, tt := range map[string]struct {
 		charset, dataType, value string
 		proven, possible         AlterationKind
-		isAssumed                bool
+		isAssumed, isRaw         bool
 	}{
 		"bytes":            {charset: "utf8mb4", dataType: "varbinary(8)", value: "\x00\xff?"},
 		"no question mark": {charset: "utf8mb4", dataType: "blob", value: "\x00\x01é"},
 		"binary job":       {charset: "binary", dataType: "blob", value: masked},
 		"latin1 job":       {charset: "latin1", dataType: "blob", value: masked},
 		"latin1 text":      {charset: "utf8mb4", dataType: "text CHARACTER SET latin1", value: "\xe9"},
-		"wide text":        {charset: "utf8mb4", dataType: "text CHARACTER SET ucs2", value: "\x00a"},
+		"wide text":        {charset: "utf8mb4", dataType: "text CHARACTER SET ucs2", value: "\x00a", isRaw: true},
 		"narrower UTF-8":   {charset: "utf8mb4", dataType: "text CHARACTER SET utf8mb3", value: "é?"},
 
 		"text in a BLOB":   {charset: "utf8mb4", dataType: "blob", value: "O:1:\"\x00a\x00why?\"", isAssumed: true},
@@ -43,7 +43,10 @@ func TestConvertedTabValues(t *testing.T) {
 		require.NoError(t, err)
 		assert.False(t, isPrinted)
 
-		rows, _, err := reader.ReadRows(TableName{"shop", "t"}, iotest.OneByteReader(strings.NewReader("1\t\\N\n2\t"+escaper.Replace(tt.value)+"\n")))
+		if !tt.isRaw { // the server escapes nothing in UCS-2
+			tt.value = escaper.Replace(tt.value)
+		}
+		rows, _, err := reader.ReadRows(TableName{"shop", "t"}, iotest.OneByteReader(strings.NewReader("1\t\\N\n2\t"+tt.value+"\n")))
 		require.NoError(t, err)
 		reader.Summarize(s)
 		assert.EqualValues(t, 2, rows, name)
