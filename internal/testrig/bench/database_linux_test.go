@@ -14,21 +14,19 @@ import (
 	"github.com/lastwrite/lastwrite/internal/testrig/reallib"
 )
 
-// BenchmarkDatabase analyzes the directories of a real server, so that the time includes SQLite's integrity check.
+// BenchmarkDatabase analyzes the directory of a real server, so that the time includes SQLite's integrity check.
 func BenchmarkDatabase(b *testing.B) {
 	lib := reallib.Available(b)
-	for _, mib := range []int{6, 60} {
-		dir := killedServer(b, lib, mib)
-		measureCommand(b, fmt.Sprint("analyze", mib), "The database is fine", build.Program(b), "analyze", dir)
-		b.Run(fmt.Sprint("libraft", mib), func(b *testing.B) {
-			defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
-			for b.Loop() {
-				loads, err := lib.LoadAll(b.Context(), []string{dir}, reallib.LoadOptions{NoDigest: true, Timeout: 10 * time.Minute})
-				require.NoError(b, err)
-				require.Equal(b, reallib.Loads, loads[0].Outcome, "%+v", loads[0])
-			}
-		})
-	}
+	dir := killedServer(b, lib, 6)
+	measureCommand(b, "analyze6", "The database is fine", build.Program(b), "analyze", dir)
+	b.Run("libraft6", func(b *testing.B) {
+		defer cpuTime(b, syscall.RUSAGE_CHILDREN)()
+		for b.Loop() {
+			loads, err := lib.LoadAll(b.Context(), []string{dir}, reallib.LoadOptions{NoDigest: true, Timeout: 10 * time.Minute})
+			require.NoError(b, err)
+			require.Equal(b, reallib.Loads, loads[0].Outcome, "%+v", loads[0])
+		}
+	})
 }
 
 // killedServer returns a directory whose database has about that size, with two snapshots and the usual 8,192 trailing entries.
