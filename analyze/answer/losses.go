@@ -42,7 +42,7 @@ func lostEarlier(c *analyze.Cluster, past *analyze.Plan) string {
 	case past.Unproven != "":
 		return "Earlier data loss is unknown: " + past.Unproven + "."
 	case len(past.Loses) > 0:
-		return "Lost earlier: " + counted(c, past).Amount + prose.If(past.Provided != "", " if %s", past.Provided) + "."
+		return "Lost earlier: " + counted(c, past).Amount + condition(analyze.LosesData, past.Provided) + "."
 	}
 
 	if risks := risksOf(past); len(risks) > 0 {
@@ -60,16 +60,24 @@ func wholeLoss(c *analyze.Cluster, p *analyze.Plan) analyze.Losses {
 	}
 	l.Known = false
 	risks := risksOf(p)
-	l.Caveat = " if " + p.Provided
+	l.Caveat = condition(l.Kind, p.Provided)
 	if len(risks) > 0 {
 		if l.Kind == analyze.LosesNothing {
 			l.Text = "nothing that reached a disk is lost"
 		}
 		others := slices.DeleteFunc(slices.Clone(p.Basis), hasRisk).Condition()
-		l.Caveat = prose.If(others != "", " if %s", others) + ". " + strings.Join(risks, ". ")
+		l.Caveat = condition(l.Kind, others) + ". " + strings.Join(risks, ". ")
 	}
 	l.Text += l.Caveat
 	return l
+}
+
+// condition ends a statement with what it rests on. A counted loss is certain: only the absence of a further one depends on that.
+func condition(kind analyze.LossKind, provided string) string {
+	if provided == "" {
+		return ""
+	}
+	return prose.If(kind == analyze.LosesData, ", and nothing else") + " if " + provided
 }
 
 // unstated is the statement of an answer that has no plan to sum up.

@@ -58,8 +58,8 @@ func outcomes() map[string]outcome {
 		"payload-of-157-bytes":    {analyze.Repair, "Repair node \"1\", then start it", 0, "LWC079"},
 		"rightly-renamed-segment": {analyze.Begin, "Start node \"host\" as it is", 0, "LWC019"},
 		"same-range-twice": {analyze.Choose, "Your decision: there are 2 options. Option 1: Keep the file named 966400-966419 on node \"host\". " +
-			"This loses 20 entries if no open-* file was deleted. Option 2: Keep the file named 0000000000966400-0000000000966419 on node \"host\". " +
-			"This loses 20 entries if no open-* file was deleted.", 0, "LWC016"},
+			"This loses 20 entries, and nothing else if no open-* file was deleted. Option 2: Keep the file named 0000000000966400-0000000000966419 on node \"host\". " +
+			"This loses 20 entries, and nothing else if no open-* file was deleted.", 0, "LWC016"},
 		"segment-moved-beside":       {analyze.Edit, "Move a log file back into the data directory of node \"host\", then start the node", 0, "LWC019"},
 		"segment-moved-inside":       {analyze.Edit, "Move a log file back into the data directory of node \"host\", then start the node", 0, "LWC019"},
 		"segment-moved-renamed":      {analyze.Edit, `Correct the name of a log file on node "host", then start the node`, 0, "LWC019"},
