@@ -363,15 +363,17 @@ func (g *comparison) missSegment() {
 	switch {
 	case len(g.Members) > 1:
 		return
-	case m.Log.Floating != "", len(m.Log.Holes) > 0, m.IsMalformed(): // it is known already that something is missing
+	case m.Log.Floating != "", m.hasHoleAfterSnapshot(), m.IsMalformed(): // it is known already that something is missing
 		return
 	case !m.Log.OpenEntries(), g.DumpOf(m, m.Log).Index > 0:
 		return
 	}
-	why := "the entries use pages that no entry wrote"
+	why := "the entries use pages or ids that no entry wrote"
 	if !m.Kept {
 		var err error
-		why, err = m.provesMissing()
+		if why, err = m.provesMissing(); err == nil && why == "" {
+			why, err = m.provesSkippedIDs()
+		}
 		m.Summary.IsSegmentMissing = err == nil && why != ""
 	}
 	if hidden := m.Dump.Hidden; hidden > m.Log.LastClosed() && !m.Summary.IsSegmentMissing {
@@ -385,6 +387,12 @@ func (g *comparison) missSegment() {
 		m.Log.Floating = why + ": a closed segment is missing before the open ones"
 		m.Node.Position = m.position()
 	}
+}
+
+// hasHoleAfterSnapshot reports whether the database lacks entries. An older hole costs nothing, and must not hide a missing segment.
+func (m *Model) hasHoleAfterSnapshot() bool {
+	r, ok := m.ReplayUpTo(AtEnd)
+	return slices.ContainsFunc(m.Log.Holes, func(h ondisk.Hole) bool { return !ok || h.Last >= r.first || r.Last < m.Log.End })
 }
 
 // BeforeStart is the directory of m as it was before the start that set files
