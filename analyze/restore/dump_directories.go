@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/steps/shell"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
@@ -19,7 +20,8 @@ type DumpDirectory struct {
 	analyze.KeptFile
 	IsOfMydumper bool
 	Databases    []string // of the application
-	PrintedFiles []string // the saved output of the job, which can set up replication. Only its sequences are loaded
+	PrintedFiles []string // the saved output of the job, which can set up replication. Only its sequences, and the functions that views call, are loaded
+	Definers     ddl.Definers
 }
 
 // IsAlias reports whether mydumper has put a name of its own in the place of one that suits no file.
@@ -35,6 +37,7 @@ type Load struct {
 
 	ListObstacles    string // the SQL that lists the databases which must not exist
 	NeedsEmptyServer bool
+	Definers         ddl.Definers
 }
 
 // LoadDirectories takes the logs from the source, whose Dump only describes the directories.
@@ -44,7 +47,7 @@ func LoadDirectories(s analyze.RestoreSource, directories []DumpDirectory) Load 
 		Point: s.Set.Reaches, From: s.Set.Sources, Client: run.program("mariadb", "mysql"), ClientOptions: run.replayClientOptions(),
 		Copy: run.staging.sendToWork(), Prepare: shell.And(run.preparationCode(), shell.Cmd(removeCopies)),
 	}
-	l.Programs = run.staging.programs
+	l.Programs, l.Definers = run.staging.programs, definersOf(directories)
 
 	databases := analyze.Gather(directories, func(d DumpDirectory) []string { return d.Databases })
 	l.ListObstacles = "SELECT schema_name FROM information_schema.schemata WHERE schema_name IN (" + strings.Join(lists.Map(databases, hexText), ", ") + ")"
@@ -59,9 +62,16 @@ func LoadDirectories(s analyze.RestoreSource, directories []DumpDirectory) Load 
 // RehearseDirectories returns the rehearsal of LoadDirectories.
 func RehearseDirectories(s analyze.RestoreSource, directories []DumpDirectory, tally Tally) Rehearsal {
 	x := rehearsalRun(s, directories, tally).rehearseCopies()
-	x.HasDirectories = true
+	x.HasDirectories, x.Definers = true, definersOf(directories)
 	x.ServerOptions += " --local-infile=ON"
 	return x
+}
+
+func definersOf(directories []DumpDirectory) (all ddl.Definers) {
+	for _, d := range directories {
+		all.Merge(d.Definers)
+	}
+	return all
 }
 
 // directoriesOfDump holds the copies until they are loaded, because the SQL reads rows from their files.
@@ -79,7 +89,7 @@ func (r *restoreRun) appendDirectories() shell.Code {
 		}
 		code = append(code, recovery.Commandf("mv -T %s %s", r.stagedDirectories[i], copied))
 		for _, name := range d.PrintedFiles {
-			code = append(code, recovery.Commandf("keep_sequences %s", copied+"/"+name))
+			code = append(code, recovery.Commandf("keep_printed %s", copied+"/"+name))
 		}
 		code = append(code, shell.Cmd(convert, ">> "+recovery.DecodedSQL))
 	}

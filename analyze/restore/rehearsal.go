@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqltext"
 )
 
@@ -44,6 +45,20 @@ type Rehearsal struct {
 	CountRows string // a line of SQL for each table in Tally, which prints its number and its rows
 
 	JudgesValues bool // a value that the server changes before LoadedMark is a fault
+
+	Definers ddl.Definers // empty if the backup has its accounts
+}
+
+// CreateDefiners returns the SQL for accounts that stand in for those which the operator creates before a restore. They cannot log in.
+func (x Rehearsal) CreateDefiners() (sql string) {
+	for _, a := range x.Definers.All() {
+		user, isPlainUser := sqltext.Identifier(a.User)
+		host, isPlainHost := sqltext.Identifier(a.Host)
+		if isPlainUser && isPlainHost {
+			sql += fmt.Sprintf("CREATE USER IF NOT EXISTS %s@%s /*M!100402 ACCOUNT LOCK */ /*!50706 ACCOUNT LOCK */; GRANT ALL ON *.* TO %[1]s@%[2]s;\n", user, host)
+		}
+	}
+	return sql
 }
 
 // serverFiles is the room that an empty server takes, mostly for its redo log.

@@ -129,6 +129,7 @@ func (b *Backup) readTabFiles(ctx context.Context, listing analyze.Listing) erro
 		}
 		if isPrinted {
 			b.PrintedFiles = append(b.PrintedFiles, file.Name())
+			s.Include(sqldump.Catalog{Definers: definition.Definers}, sqldump.TableName{})
 			continue
 		}
 

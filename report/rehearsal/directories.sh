@@ -87,11 +87,12 @@ decompress() {
 # The triggers of --tab and --dir follow their table in its file, from this line on.
 triggers_start='^/[*]!50003 SET @saved_cs_client'
 
-# keep_sequences FILE replaces the saved output of a job with its sequences, which tables may need. They precede its programs.
-keep_sequences() {
+# keep_printed FILE replaces the saved output of a job with its sequences, which tables may need. They precede its programs.
+# It keeps those for sql_of_functions.
+keep_printed() {
 	mkdir printed && mv "$1" printed/ && decompress printed &&
 		LC_ALL=C sed -n -E '/^DELIMITER /q; /^(CREATE SEQUENCE |(DO|SELECT) SETVAL[(])`([^`]|``)*`[^`;]*;$/p' printed/* >>"${1%/*}/sequences" &&
-		rm -r printed
+		cat printed/* >>"${1%/*}/programs" && rm -r printed
 }
 
 # sql_of_tab DIR DATABASE prints the tables and their rows, and then the triggers. It leaves the views to sql_of_views.
@@ -217,12 +218,45 @@ escape_rows='
 		}
 	}'
 
-# sql_of_views prints the views of all directories, each after those from which it reads.
+# sql_of_functions DIR prints those functions in the output of a job that a view calls, each with the settings that it had.
+# The other programs are left to the operator, who first gives the database its character set.
+sql_of_functions() {
+	[ -f "$1/programs" ] || return 0
+	LC_ALL=C awk -v programs="$1/programs" -v own="$1/" '
+		function is_called(name) { return index(all_views, database "." name "(") || index(own_views, name "(") }
+		BEGIN { getline database <(own "database") }
+		FILENAME != programs {
+			if (/^.[*]!50001 VIEW /) all_views = all_views $0
+			if (/^.[*]!50001 VIEW / && index(FILENAME, own) == 1) own_views = own_views $0
+			next
+		}
+		is_inside {
+			if (is_wanted) print
+			if ($0 != "DELIMITER ;") next
+			if (is_wanted) print "SET NAMES utf8mb4, sql_mode = @lastwrite_mode;"
+			is_inside = is_wanted = 0
+		}
+		/^USE `/ { is_of_other = $0 != "USE " database ";" }
+		/^.[*]!50003 DROP FUNCTION / && match($0, /`([^`]|``)*`/) { is_wanted = !is_of_other && is_called(substr($0, RSTART, RLENGTH)) }
+		/^.[*]!50003 SET (sql_mode|character_set_client|collation_connection) +=[^@;]*;$/ { setting[$3] = $0 }
+		$0 == "DELIMITER ;;" {
+			is_inside = 1
+			if (!is_wanted) next
+			printf "SET NAMES utf8mb4, @lastwrite_mode = @@sql_mode;\nUSE %s;\n", database
+			for (variable in setting) print setting[variable]
+			print
+		}' dump/*/*.sql "$1/programs"
+}
+
+# sql_of_views prints the views of all directories, each after those from which it reads. It lists them in the file views.
 sql_of_views() {
 	set -- dump/*/*.sql
 	[ -f "$1" ] || return 0
 
 	echo "SELECT 'lastwrite-views';"
+	for directory in dump/*; do
+		sql_of_functions "$directory" || return
+	done
 	LC_ALL=C awk '
 		function reads(i, j) {
 			if (index(query[i], database[j] "." name[j])) return 1
@@ -232,6 +266,8 @@ sql_of_views() {
 			if (is_shown[i]++) return
 			for (j = 1; j <= views; j++) if (name[j] != "" && reads(i, j)) show(j)
 			printf "SET NAMES utf8mb4;\nUSE %s;\n%s", database[i], text[i]
+			print "SELECT \047lastwrite-view-done\047 AS progress;"
+			print "  " database[i] "." name[i] >"views"
 		}
 		FNR == 1 { file = FILENAME; sub(/[^\/]*$/, "database", file); getline database[++views] <file; close(file) }
 		{ text[views] = text[views] $0 "\n" }

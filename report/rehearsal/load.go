@@ -43,6 +43,7 @@ func LoadScript(l restore.Load, o Origin) []byte {
 	writeDefinitions(&b, [][2]string{
 		{"point", escape.Text(l.Point)}, {"origin", o.Directory}, {"client", l.Client}, {"client_options", l.ClientOptions},
 		{"programs", strings.Join(l.Programs, " ")}, {"obstacles_sql", l.ListObstacles}, {"obstacle", obstacle},
+		{"missing_definers_sql", l.Definers.ListMissing()},
 	}, []shell.Definition{define("copy_backup", l.Copy), define("prepare_copy", l.Prepare)})
 	return []byte(b.String() + "\n" + directories + "\n" + loadEngine + "\nmain \"$@\"\n")
 }

@@ -64,7 +64,7 @@ func Script(r restore.Rehearsal, o Origin) []byte {
 		{"loaded_mark", restore.LoadedMark}, {"lenient_mark", restore.LenientMark},
 		{"origin_of_sql", prose.Either(r.Copy.IsEmpty(), "the SQL that lastwrite dump has written from the backup", "the backup's SQL")},
 		{"failed_preparation", describeFailedPreparation(r)},
-		{"read_tables_sql", tableread.SQL}, {"replay_logging", r.ReplayLogging},
+		{"definers_sql", r.CreateDefiners()}, {"read_tables_sql", tableread.SQL}, {"replay_logging", r.ReplayLogging},
 		{"expected_mark", restore.ExpectedMark}, {"count_rows_sql", r.CountRows}, {"altered_rows", fmt.Sprint(r.Tally.Altered)},
 		{"changed_tables", strings.Join(lists.Map(r.Tally.Tables, labelOf), "\n")},
 	}, []shell.Definition{

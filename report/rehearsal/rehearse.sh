@@ -327,6 +327,9 @@ adopt_logs() {
 	return 1
 }
 
+# create_definers does what the operator does before the load of a dump without accounts.
+create_definers() { printf '%s' "$definers_sql" | ask --binary-mode --default-character-set=utf8mb4; }
+
 # load needs the grant tables, for statements on accounts; its own session keeps all privileges.
 # A dump of a replica can end by starting the replication, which would contact the source.
 load() {
@@ -444,6 +447,8 @@ done
 rm -rf "$(cat sockets)" "$PWD"
 END
 	printf '\nThe server keeps running. To connect:\n  %s --no-defaults -uroot -S %s\n' "$client" "$socket"
+	[ "$product" != MariaDB ] || [ "$(ask -NBe 'SELECT COUNT(*) > 0 FROM mysql.event' 2>/dev/null)" != 1 ] ||
+		echo "It runs without accounts, so SHOW EVENTS lists nothing. The events are in mysql.event."
 	printf "To end it, and remove its files:\n  sh '%s/end.sh'\n" "$(printf '%s' "$work" | sed "s/'/'\\\\''/g")"
 }
 
@@ -484,6 +489,7 @@ main() {
 	phase "prepare the copy" attempt "$failed_preparation" prepare
 	[ -n "$is_physical" ] || phase "initialize a server" initialize_server
 	phase "start the server" first_start "$@"
+	[ -z "$definers_sql" ] || succeeds create_definers || refuse "the definers cannot be created. The backup was not tested"
 	phase "${loads:-look for the tables}" load_backup
 	compare_with_backup
 	grants=--skip-grant-tables account=root

@@ -20,6 +20,7 @@ import (
 	"github.com/lastwrite/lastwrite/internal/rows/tables"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
@@ -175,6 +176,22 @@ func (l databaseLoad) usesSystemZone() bool {
 	return l.hasReplay(func(r rows.Replay) bool { return r.UsesSystemZone })
 }
 
+// definers returns those of the dumps, and of the objects that the logs create.
+func (l databaseLoad) definers() (all ddl.Definers) {
+	for _, p := range l.loaded() {
+		all.Merge(p.Dump.Summary.Definers)
+		all.Merge(l.replays[p.Name].Definers)
+	}
+	return all
+}
+
+// createDefiners returns the step for a load without accounts, "" if it needs none but the one that each installation has.
+func createDefiners(definers ddl.Definers) string {
+	names := lists.Where(lists.Map(definers.All(), ddl.Account.String), func(name string) bool { return name != "root@localhost" })
+	return prose.If(len(names) > 0, "Views, triggers, routines or events run as %s. If the server lacks such an account, first create it with its privileges.",
+		prose.JoinFirst(names, prose.MostNamed))
+}
+
 func hasEvents(dump *backups.Backup) bool {
 	return dump.Summary != nil && slices.ContainsFunc(dump.Summary.Objects, func(o sqldump.Object) bool { return o.Kind == sqldump.Event })
 }
@@ -208,6 +225,7 @@ func (l databaseLoad) page(unread string) loadPage {
 		names := prose.JoinFirst(lists.Map(undecided, func(p choice.Database) string { return p.Name }), prose.MostNamed)
 		page.first = "Choose and load the dump of " + names + ", as stated below. Views of the rest may read it."
 	}
+	page.do = append(page.do, createDefiners(l.definers()))
 	if slices.ContainsFunc(loaded, func(p choice.Database) bool { return hasEvents(p.Dump) }) || l.hasReplay(func(r rows.Replay) bool { return r.HasEvents }) {
 		page.do = append(page.do, keepEventsOff)
 	}

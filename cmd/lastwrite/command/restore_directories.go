@@ -99,7 +99,7 @@ func printDirectories(ctx context.Context, env invocation.Env, chosen *choice.Ch
 	needs := "Use a running server without " + prose.Either(load.NeedsEmptyServer, "other", "these") + " databases."
 	loadPage{
 		headline: restorable(len(databases)), loss: lossAfter(hasLogs, boundary.LeftOutCount) + " The load lacks " + lacks + ".",
-		do: []string{needs, prose.If(isOfMydumper || hasLogs, keepEventsOff)}, next: next.Text, command: next.Run,
+		do: []string{needs, createDefiners(load.Definers), prose.If(isOfMydumper || hasLogs, keepEventsOff)}, next: next.Text, command: next.Run,
 	}.print(env)
 
 	printSection(env, prose.JoinFirst(databases, prose.MostNamed))
@@ -139,7 +139,7 @@ func sourceOfDirectories(chosen *choice.Directories) (analyze.RestoreSource, []r
 	for _, p := range chosen.Points {
 		b := p.Backup
 		d := restore.DumpDirectory{KeptFile: b.In.Locate(b.Member), IsOfMydumper: b.IsOfMydumper(), Databases: choice.ApplicationDatabases(b)}
-		d.PrintedFiles = b.PrintedFiles
+		d.PrintedFiles, d.Definers = b.PrintedFiles, b.Summary.Definers
 		if _, isValid := sqltext.Identifier(d.Databases[0]); !isValid {
 			return analyze.RestoreSource{}, nil, noScript(invocation.ExitIncomplete, "the database of "+b.Name+" has a backslash or a control character in its name")
 		}

@@ -74,7 +74,7 @@ func TestATabDirectoryWithTheOutputOfItsJobAndWithMaskedBytes(t *testing.T) {
 	assert.Contains(t, output, "does not load the routines and events in shop/routines.sql")
 	text, err := os.ReadFile(script)
 	require.NoError(t, err)
-	assert.Contains(t, string(text), "keep_sequences dump/1/routines.sql")
+	assert.Contains(t, string(text), "keep_printed dump/1/routines.sql")
 
 	f.write("shop/t.txt", []byte("\\0?'\n"))
 	status, output = f.nightlyCheck()

@@ -211,6 +211,7 @@ func rehearseDatabases(ctx context.Context, load databaseLoad) (restore.Rehearsa
 	}
 
 	r := restore.RehearseLoad(source, counted, changes, load.arguments())
+	r.Definers = load.definers()
 	r.ClientOptions += load.rehearsalOptions()
 	r.IsPartial = load.lacking() != ""
 	return r, nil

@@ -74,17 +74,19 @@ func (c *chooser) warningsOfDirectories(points []*backups.Point) []string {
 		}
 	}
 
-	var inexact []string
+	var inexact, printed []string
 	for _, p := range points {
 		for _, name := range p.Backup.PrintedFiles {
-			others = append(others, "the routines and events in "+path.Join(p.Backup.Name, name))
+			printed = append(printed, path.Join(p.Backup.Name, name))
 		}
 		inexact = append(inexact, p.Backup.Inexactness("", new(analyze.Names))...)
 	}
 
 	omission := prose.If(len(others) > 0, "the script does not load %s", prose.JoinFirst(others, prose.MostNamed))
+	programs := prose.If(len(printed) > 0, "the script does not load the routines and events in %s, except the functions that views call",
+		prose.JoinFirst(printed, prose.MostNamed))
 	unusedLogs := lists.Map(c.folder.Unused, func(u backups.UnusedLogs) string { return u.Text })
-	warnings := slices.Concat([]string{omission, points[0].Caveat(), points[0].Junction()}, unusedLogs, inexact)
+	warnings := slices.Concat([]string{omission, programs, points[0].Caveat(), points[0].Junction()}, unusedLogs, inexact)
 	return lists.Where(warnings, func(text string) bool { return text != "" })
 }
 

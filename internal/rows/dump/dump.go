@@ -147,6 +147,7 @@ func firstLeftOut(entries []Entry, objects []object) string {
 func (j Job) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) {
 	j.leftOut = firstLeftOut(j.Tables, j.objects)
 	out := j.begin(w)
+	out.requireDefiners(j.definersOf(j.objects))
 	summary, err := j.each(ctx, func(_ Entry, _ *Outcome, write func(*output) error) error { return write(out) })
 	if err != nil {
 		return nil, out.abort(err)
@@ -195,6 +196,7 @@ func (j Job) WriteFiles(ctx context.Context, dir string) (*Summary, error) {
 		return summary, cmp.Or(lastFile.Close(), os.Remove(lastFile.Name()))
 	}
 	summary.Header.Notes = append(slices.Clone(j.Header.Notes), fmt.Sprintf("Load %s.%s last: it has everything but the tables.", objectsFile, j.Format))
+	last.requireDefiners(j.definersOf(objects))
 	last.objects(objects)
 	return summary, cmp.Or(j.end(last, summary), lastFile.Sync(), lastFile.Close())
 }

@@ -90,6 +90,7 @@ func (j Staged) WriteStream(ctx context.Context, w io.Writer) (*Summary, error) 
 	objects, objectNotes := j.laterObjects()
 	j.leftOut = firstLeftOut(nil, objects) // the plan has refused such tables
 	out := j.begin(w)
+	out.requireDefiners(j.definersOf(objects))
 
 	// The live values do not show a row that was inserted and deleted in a gap, so the undo would bring it back.
 	if j.Plan.IsUndo() && j.Plan.Later.Damage != "" {
@@ -208,12 +209,11 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 		"and restores the references to them that are NULL now. It lists the rows that differ, and changes nothing else in them.")
 	add(j.PutBack == pointintime.AllRows,
 		"The load inserts the rows that the live tables lack, and discards all later updates of the others. It saves their live values.")
-	if triggers := j.Plan.Triggers(); len(triggers) > 0 && (j.IsLive() || j.Plan.IsUndo()) {
-		written := j.Plan.TriggersWriteTables()
-		add(true, "The load stops if it would fire the %s %s. To skip a trigger in the load, %s. %s",
+	if triggers := j.Plan.Triggers(j.PutBack); len(triggers) > 0 && (j.IsLive() || j.Plan.IsUndo()) {
+		add(true, "A load stops if it would fire the %s %s. To skip a trigger in the load, %s.%s",
 			prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown), pointintime.SkipTriggers,
-			prose.Either(written == "", "Firing it repeats its effects, such as audit rows; to accept that, add --init-command='"+pointintime.FireTriggers+"'.",
-				"Firing it would change "+written+" twice. To allow it, leave that table out with --table; or see lastwrite help manual undo."))
+			prose.If(j.Plan.MayFireTriggers(j.PutBack), " To fire triggers that only add rows, such as audit rows, a second time, add --init-command='%s'.",
+				pointintime.FireTriggers))
 	}
 	return notes
 }

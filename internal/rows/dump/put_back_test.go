@@ -130,6 +130,94 @@ func TestTheListOfDifferingRowsCountsItsRest(t *testing.T) {
 	assert.Contains(t, s.sql(sql), "and 5 more")
 }
 
+func TestNoSelectionLetsATriggerCountARowTwice(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	s.sql("CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY); CREATE TABLE total (n INT); CREATE TABLE audit (what TEXT);" +
+		"CREATE TABLE relay (n INT); INSERT INTO t VALUES (1); INSERT INTO total VALUES (1);" +
+		"CREATE TRIGGER gone AFTER DELETE ON t FOR EACH ROW UPDATE total SET n = n")
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop.sql")
+	s.sql("USE shop; DELETE FROM t; CREATE TRIGGER relayed AFTER INSERT ON relay FOR EACH ROW UPDATE total SET n = n + 1;" +
+		"CREATE PROCEDURE bump() UPDATE total SET n = n + 1;\nDELIMITER //\nCREATE FUNCTION bumped() RETURNS INT DETERMINISTIC BEGIN CALL bump(); RETURN 1; END//")
+
+	sql, screen := run(t, 0, "dump", s.folder, "--table", "shop.t", "--put-back", "missing")
+	assert.NotContains(t, screen, "would fire")
+
+	// The backup lacks these triggers, so only the load can judge them.
+	const define = "CREATE OR REPLACE TRIGGER shop.added AFTER INSERT ON shop.t FOR EACH ROW "
+	sql = "SET @lastwrite_fire_triggers = 1;\n" + sql
+	for _, body := range []string{"UPDATE total SET n = n + 1", "CALL bump()", "SET @n = bumped()", "INSERT INTO relay VALUES (1)"} {
+		s.sql(define + body)
+		_, err := s.node.SQL(s.Context(), sql)
+		require.ErrorContains(t, err, "firing is unsafe", body)
+	}
+	s.sql(define + "INSERT INTO audit VALUES ('update')")
+	s.sql(sql)
+	assert.Equal(t, "1\n1\nupdate\n", s.sql("USE shop; SELECT * FROM t; SELECT * FROM total; SELECT * FROM audit"))
+
+	s.sql(define + "UPDATE total SET n = n + 1")
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop.sql")
+	_, screen = run(t, 0, "dump", s.folder, "--table", "shop.t", "--put-back", "missing")
+	assert.Contains(t, screen, "@lastwrite_is_loading")
+	assert.NotContains(t, screen, "@lastwrite_fire_triggers")
+}
+
+func TestALoadNamesMissingDefinersBeforeItChangesAnything(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	const account = "CREATE USER app@localhost; GRANT ALL ON shop.* TO app@localhost;"
+	s.sql(account + "CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (7);" +
+		"CREATE DEFINER = app@localhost VIEW a AS SELECT * FROM t; CREATE DEFINER = idle@localhost VIEW c AS SELECT 1; CREATE VIEW b AS SELECT * FROM a")
+	s.sql("CREATE USER idle@localhost; GRANT ALL ON shop.* TO idle@localhost")
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop.sql")
+	s.sql("DROP DATABASE shop; DROP USER app@localhost, idle@localhost")
+
+	sql, _ := run(t, 0, "dump", s.folder)
+	_, err := s.node.SQL(s.Context(), sql)
+	require.ErrorContains(t, err, "load again: app@localhost'")
+	assert.Empty(t, s.sql("SHOW DATABASES LIKE 'shop'"))
+
+	s.sql(account + sql)
+	assert.Equal(t, "7\n", s.sql("SELECT * FROM shop.b"))
+}
+
+func TestViewsOfATabDirectoryGetTheirFunctionsAndDefiners(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	const account = "CREATE USER app@localhost; GRANT ALL ON shop.* TO app@localhost;"
+	s.sql(account + "CREATE DATABASE shop; USE shop; CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (7);" +
+		"CREATE DEFINER = app@localhost FUNCTION twice(n INT) RETURNS INT DETERMINISTIC RETURN 2 * n;" +
+		"CREATE FUNCTION unused() RETURNS INT DETERMINISTIC RETURN 1; CREATE VIEW v AS SELECT twice(id) FROM t")
+
+	// This server may write no files, so the rows are written here.
+	s.shell(s.folder, `mkdir shop && dump --no-data --routines --tab=shop shop > shop/job-output.sql && echo 7 > shop/t.txt`)
+	s.sql("DROP DATABASE shop; DROP USER app@localhost")
+
+	scripts := t.TempDir()
+	run(t, 0, "restore", s.folder, "--rehearse", "-o", scripts+"/rehearse.sh")
+	s.shell(scripts, "sh rehearse.sh --query 'SELECT * FROM shop.v'")
+
+	screen, _ := run(t, 0, "restore", s.folder, "-o", scripts+"/load.sh")
+	assert.Contains(t, screen, "app@localhost")
+	load := "sh load.sh " + strings.Join(s.node.Client()[1:4], " ")
+	assert.Contains(t, s.shell(scripts, "! "+load), "app@localhost. Nothing was changed")
+	s.sql(account)
+	s.shell(scripts, load)
+	assert.Equal(t, "14\ntwice\n", s.sql("SELECT * FROM shop.v; SELECT name FROM mysql.proc WHERE db = 'shop'"))
+}
+
+func TestUndoOffersACommandThatWorksAmongSeveralFormsOfBackups(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	s.sql("CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (7)")
+	s.shell(s.folder, "mkdir a b; dump --single-transaction --all-databases > a/all.sql; mariadb -e 'CREATE TABLE shop.u (n INT); DROP TABLE shop.t';"+
+		"mariadb -e 'CREATE TABLE shop.t (code CHAR(1) PRIMARY KEY)'; dump --single-transaction --all-databases > b/all.sql")
+
+	_, screen := run(t, 4, "undo", s.folder, "--table", "shop.*", "--from", "2100-01-01 00:00Z")
+	require.Contains(t, screen, "several servers")
+	run(t, 0, printedDump(t, screen)...)
+}
+
 func TestPutBackFollowsItsCondition(t *testing.T) {
 	t.Parallel()
 	s := newLibrary(t)

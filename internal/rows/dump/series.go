@@ -27,8 +27,9 @@ type Series struct {
 
 	zoneChecks []string // of the first plan that uses the time zone of the source's system
 
-	views   []object
-	missing string // of the first job that is incomplete
+	definers ddl.Definers
+	views    []object
+	missing  string // of the first job that is incomplete
 }
 
 // NewSeries returns one for a single stream, or else for a directory of each database.
@@ -52,6 +53,7 @@ func (s *Series) Add(database string, source *Source, plan *pointintime.Plan, ac
 		objects = withoutSkipped(objects)
 	}
 	s.leftOut = cmp.Or(s.leftOut, firstLeftOut(entries, objects))
+	s.definers.Merge(source.definersOf(objects))
 }
 
 // hold takes the views of one job, and returns the objects that the job writes itself.
@@ -88,6 +90,11 @@ func (s *Series) WriteStream(w io.Writer, writeJobs func(io.Writer) error) error
 		out.sql("%s%s%s;\n", s.sandbox, tabledef.Session, strings.Join(s.zoneChecks, ";\n"))
 	}
 
+	if len(s.definers.Needed()) > 0 {
+		out.sql("%s%s", s.sandbox, tabledef.Session)
+		out.requireDefiners(s.definers)
+	}
+
 	if err := writeJobs(out.script); err != nil {
 		_ = out.script.Abort("the dump is incomplete") // a failed write leaves the output failing too
 		return err
@@ -111,6 +118,7 @@ func (s *Series) WriteViews(dir string) (name string, err error) {
 	}
 	out := newOutput(f, SQL, sqlout.MySQL)
 	out.sql("%s%s", s.sandbox, tabledef.Session)
+	out.requireDefiners(s.definers)
 	return name, cmp.Or(s.finish(out), f.Sync(), f.Close())
 }
 

@@ -240,9 +240,8 @@ func (f *effectFinder) writeTable(t *table, a *ddl.Access) {
 	case t.hasVolatileDefault && a.Inserts:
 		f.refuse("may use a default of " + t.name().String() + " whose value is not logged")
 	}
-	fires := map[string]bool{"INSERT": a.Inserts, "UPDATE": a.Updates, "DELETE": a.Deletes, "": true}
 	for _, trigger := range t.triggers {
-		if !trigger.isDropped && fires[ddl.TriggerEvent(trigger.Create)] {
+		if trigger.isFiredBy(a) {
 			f.follow(trigger, nil)
 		}
 	}

@@ -36,6 +36,7 @@ var temporaryTables = []string{
 	"fields (place INT PRIMARY KEY, plain_name VARCHAR(64), name VARCHAR(130), is_key BOOL, is_text BOOL, is_float BOOL, is_automatic BOOL,\n" +
 		"  kind VARCHAR(20), key_place INT, key_length INT, same_o_n TEXT, same_l_n TEXT, same_l_o TEXT,\n" +
 		"  is_assigned BOOL, is_rounded BOOL, is_long TEXT, may_be_undamaged TEXT, is_of_mistake MEDIUMTEXT)",
+	"fired_triggers (in_database VARCHAR(64), name VARCHAR(64), label TEXT, body LONGTEXT, number INT)",
 	"held_groups (run INT, number INT, group_number INT UNSIGNED, PRIMARY KEY (run, number, group_number))",
 	"definitions (name VARCHAR(64) PRIMARY KEY, place INT, staged_kind MEDIUMTEXT, live_kind MEDIUMTEXT, refuses_null BOOL, keyed_in INT)",
 	"foreign_keys (parent_database VARCHAR(64), parent_table VARCHAR(64), child_database VARCHAR(64), child_table VARCHAR(64), name VARCHAR(64),\n" +
@@ -52,12 +53,6 @@ const (
 	isGoingOn = "(" + replay.HasNoErrors + " AND @lastwrite_refusal IS NULL)"
 	isApplied = "@lastwrite_is_applied <=> TRUE"
 )
-
-// FireTriggers is the statement with which the operator lets a load fire the triggers of the live tables.
-const FireTriggers = "SET @lastwrite_fire_triggers = 1"
-
-// SkipTriggers is the other way past a trigger, which leaves no trace.
-const SkipTriggers = "wrap its body in IF @lastwrite_is_loading IS NULL THEN ... END IF"
 
 // Results returns the database in which the load of an undo records what it has done.
 func (p *Plan) Results() string { return prefixOf(p.digest(Destination{})) + resultsSuffix }
@@ -259,7 +254,7 @@ func (s *stage) applyDifference() {
 	}
 
 	s.refuseUnknownChildren()
-	s.call("prepare_changes(%s)", prose.Either(s.TriggersWriteTables() == "", "@lastwrite_fire_triggers <=> 1", "FALSE"))
+	s.call("prepare_changes(%t)", s.MayFireTriggers(s.PutBack))
 
 	// The server checks the foreign keys, so no row loses its parent. On Galera, only then does a write set conflict with a change of that parent.
 	// While the transaction waits for a row, it keeps others locked; so it soon gives up, and starts again.
@@ -322,41 +317,6 @@ func (s *stage) cleanUp() {
 
 	// The results go last. Without them, the remains of a finished load would look like those of a failed one.
 	s.executeIf(isRefused+" OR NOT @found", "DROP DATABASE %s", s.results())
-}
-
-// Triggers returns the triggers that the tables have at the point.
-func (p *Plan) Triggers() (names []string) {
-	for _, t := range p.tables {
-		for _, o := range t.triggers {
-			if !o.isDropped {
-				names = append(names, o.Name.Object)
-			}
-		}
-		if t.hasUnknownTriggers {
-			names = append(names, "of "+t.name().String())
-		}
-	}
-	return names
-}
-
-// TriggersWriteTables returns a table that a trigger of another one writes, "" if there is none. If that fired, the table would get the change twice.
-func (p *Plan) TriggersWriteTables() string {
-	for _, t := range p.tables {
-		if t.hasUnknownTriggers && len(p.tables) > 1 {
-			return lists.First(p.tables, func(other *table) bool { return other != t }).name().String()
-		}
-
-		f := p.schema.newEffectFinder()
-		for _, o := range t.triggers {
-			if !o.isDropped {
-				f.follow(o, nil)
-			}
-		}
-		if written := lists.First(f.written, func(other *table) bool { return slices.Contains(p.tables, other) }); written != nil {
-			return written.name().String()
-		}
-	}
-	return ""
 }
 
 // Children returns the tables with a foreign key to one of the tables, which are not among them.

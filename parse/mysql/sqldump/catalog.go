@@ -20,6 +20,8 @@ type Catalog struct {
 	Parents map[TableName][]TableName
 
 	Inexact []Inexactness // sorted and unique
+
+	Definers ddl.Definers
 }
 
 // An Object is a stored object that a dump creates. The rows of mysql.proc and mysql.event do not count.
@@ -73,6 +75,9 @@ func (p *parser) noteDefinition(text []byte, created *table) {
 	if created == nil && verb == "CREATE" {
 		object := p.objectOf(text)
 		p.noteObject(object)
+		if object.Kind != "" && !IsSystemDatabase(object.Database) {
+			p.Definers.Add(p.decoded(string(text)))
+		}
 		if object.Kind == Trigger {
 			p.checkTrigger(object, text)
 		} else if object.Kind == Event {
@@ -169,6 +174,7 @@ func (c *Catalog) Include(file Catalog, filed TableName) {
 		return
 	}
 
+	c.Definers.Merge(file.Definers)
 	for _, object := range file.Objects {
 		object.Database = cmp.Or(object.Database, filed.Database)
 		c.Objects = append(c.Objects, object)

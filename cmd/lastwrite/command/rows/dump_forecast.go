@@ -26,6 +26,7 @@ type Replay struct {
 
 	Caveats        []string
 	HasEvents      bool
+	Definers       ddl.Definers // of the objects at the point
 	UsesSystemZone bool
 }
 
@@ -81,5 +82,8 @@ func (d databaseDump) forecast(ctx context.Context, failure error) Replay {
 	r.Losses, r.Caveats, r.UsesSystemZone = d.plan.Losses(), d.plan.Caveats(), d.plan.UsesSystemZone()
 	r.Unreplayed = d.plan.Unreplayed()
 	r.HasEvents = slices.ContainsFunc(d.plan.Objects, func(o *pointintime.Object) bool { return o.Kind == "event" })
+	for _, o := range d.plan.Objects {
+		r.Definers.Add(o.Create)
+	}
 	return r
 }

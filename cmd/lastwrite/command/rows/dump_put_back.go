@@ -14,6 +14,7 @@ import (
 	"github.com/lastwrite/lastwrite/cmd/lastwrite/command/invocation"
 	"github.com/lastwrite/lastwrite/internal/backups"
 	"github.com/lastwrite/lastwrite/internal/backups/choice"
+	"github.com/lastwrite/lastwrite/internal/input/pathlist"
 	"github.com/lastwrite/lastwrite/internal/rows/dump"
 	"github.com/lastwrite/lastwrite/internal/rows/handback"
 	"github.com/lastwrite/lastwrite/internal/rows/pointintime"
@@ -97,7 +98,12 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 	}
 
 	chosen := choice.Tables{Matches: tables.NewSelection(o.Tables).Has}
-	search.Chooser = chosen.Choose
+	var undecided *backups.Refusal
+	search.Chooser = func(ctx context.Context, list *pathlist.List, r choice.Request) (*choice.Choice, error) {
+		c, err := chosen.Choose(ctx, list, r)
+		undecided, _ = errors.AsType[*backups.Refusal](err)
+		return c, err
+	}
 	env.Stderr = io.Discard // the caller prints the same remarks on the inputs
 	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &search)
 	if err == nil {
@@ -109,7 +115,7 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 	advice := ""
 	children := childrenInOtherDumps(ctx, env, args, search, chosen.Point, o.Tables)
 	switch {
-	case err == nil && len(children) > 0:
+	case err == nil && len(children) > 0 && (hint != "" || hasDumpForEach(ctx, env, args, search, slices.Concat(o.Tables, children))):
 		flags := prose.If(hint == "", "%s", recovery.Line(" --until %s --or-earlier", search.Until))
 		advice = "\nthe dumps of other databases have children of these tables; to count the rows that the backups have and the live tables lack:\n" +
 			countCommand(input+flags, slices.Concat(o.Tables, children), chosen.Point.Origin().IsMySQL) + hint
@@ -117,17 +123,43 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 		advice = "\n" + offerPutBack(chosen.Point, which, input, o.Tables) + hint
 	case isUndecided && len(o.Tables) == 0:
 		advice = "\nto put back the rows of a backup instead, run undo again with --table 'DB.*'"
-	case isUndecided && hint == "": // the time chooses a dump for each database
+	case isUndecided && hint == "" && hasDumpForEach(ctx, env, args, search, o.Tables):
 		advice = "\nto count the rows that the last backups before that time have and the live tables lack:\n" +
-			countCommand(input+recovery.Line(" --until %s --or-earlier", search.Until), o.Tables, false) +
-			"\nunless each database has its own dump, name one with --choose BACKUP instead of these two flags"
+			countCommand(input+recovery.Line(" --until %s --or-earlier", search.Until), o.Tables, false)
 	case isUndecided:
-		advice = "\nto count the rows that a backup from before the mistake has and the live tables lack:\n" +
-			countCommand(input+" --choose BACKUP", o.Tables, false)
+		advice = "\n" + offerChoices(undecided, input, o.Tables) + hint
 	case chosen.Refusal != "":
 		advice = "\n" + chosen.Refusal
 	}
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: cmp.Or(ctx.Err(), fmt.Errorf("%w%s", errNoTransactions, advice))}
+}
+
+// offerChoices returns a command for each backup that may be meant. The refusal may be nil.
+func offerChoices(refusal *backups.Refusal, input string, selected []string) string {
+	const purpose = "to count the rows that a backup from before the mistake has and the live tables lack"
+	if refusal == nil || len(refusal.Options) == 0 {
+		return purpose + ":\n" + countCommand(input+" --choose BACKUP", selected, false)
+	}
+
+	text := refusal.Reason + "\n" + purpose + ":"
+	for _, name := range lists.Distinct(refusal.Options, func(o backups.Option) string { return o.Backup }) {
+		text += "\n" + countCommand(input+recovery.Line(" --choose %s", name), selected, false)
+	}
+	return text
+}
+
+// hasDumpForEach reports whether --or-earlier finds a dump of a single database for each selected table.
+func hasDumpForEach(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, selected []string) bool {
+	each := choice.Databases{IsForRestore: true, ReadsAny: true}
+	o.Chooser = each.Choose
+	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
+	if err != nil {
+		return false
+	}
+	defer a.Close()
+
+	patterns := patternsOfParts(each.Parts, selected)
+	return patterns != nil && !slices.ContainsFunc(each.Parts, func(p choice.Database) bool { return len(patterns[p.Name]) > 0 && p.Undecided != nil })
 }
 
 // childrenInOtherDumps returns patterns for the tables that a cascade from the selected ones can reach, and that the dump of a point lacks.

@@ -88,7 +88,7 @@ func printUndo(p invocation.Printer, s *handback.UndoSummary, o *invocation.Extr
 		printStagedUndo(p, s, file, limit)
 		load()
 		if s.Staged.MayFire {
-			para(p, 0, "If it stops at a trigger, %s, and load again. To fire it instead, which repeats its effects, such as audit rows, run:",
+			para(p, 0, "If it stops at a trigger, %s, and load again. To fire triggers that only add rows, such as audit rows, a second time, run:",
 				pointintime.SkipTriggers)
 			p.Line("%s --init-command='%s' < %s", prose.Either(s.MySQL, "mysql", "mariadb"), pointintime.FireTriggers, file(handback.UndoFile))
 		}

@@ -177,7 +177,7 @@ func (u *undoStager) writeStage(ctx context.Context, file string, direct *handba
 	if !u.isNeeded(direct) && !plan.SetsNull() && len(later.Writes) == 0 && !later.HasInserts {
 		return nil, errNeedless
 	}
-	if len(plan.Triggers()) > 0 && direct.HasOnlyConflicts() && !plan.SetsNull() {
+	if len(plan.Triggers("")) > 0 && direct.HasOnlyConflicts() && !plan.SetsNull() {
 		return nil, errTriggers
 	}
 
@@ -206,7 +206,7 @@ func (u *undoStager) writeStage(ctx context.Context, file string, direct *handba
 		Backup: stage.paths[0], OtherBackups: stage.paths[1:], Tables: lists.Map(plan.Tables(), pointintime.Name.String), Results: plan.Results(),
 		Warnings: slices.Concat(summary.Header.Warnings, plan.Unfollowed()),
 		Later:    later, Rewritten: plan.Rewritten(), Retry: summary.Retry,
-		MayFire:  len(plan.Triggers()) > 0 && plan.TriggersWriteTables() == "",
+		MayFire:  len(plan.Triggers("")) > 0 && plan.MayFireTriggers(""),
 		IsGalera: u.logs.AreOfNode || plan.Origin.Cluster != "" || in.choice.Dump != nil && in.choice.Dump.Summary.IsGalera,
 	}, notes)
 	for _, table := range summary.Tables {

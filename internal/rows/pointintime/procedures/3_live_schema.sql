@@ -61,17 +61,48 @@ BEGIN
 END;;
 
 -- The old rows have fired their triggers once, and the other tables have those effects already.
-CREATE PROCEDURE check_triggers(target INT)
+CREATE PROCEDURE find_triggers(target INT)
 BEGIN
   DECLARE in_database, in_table VARCHAR(64);
   DECLARE shown TEXT;
   SELECT live_database, live_table, label INTO in_database, in_table, shown FROM targets WHERE number = target;
 
   -- In MariaDB 12, event_manipulation can list several events (MariaDB/server sql/sql_show.cc store_trigger).
-  CALL refuse((SELECT CONCAT('the trigger ', MIN(trigger_name), ' of ', shown, ' would fire; see Triggers in: lastwrite help manual undo')
+  INSERT INTO fired_triggers SELECT in_database, trigger_name, shown, CONCAT(' ', LOWER(action_statement), ' '), target
     FROM information_schema.triggers WHERE event_object_schema = in_database AND event_object_table = in_table
     AND EXISTS (SELECT 1 FROM tasks WHERE number = target AND LOCATE(CAST(UPPER(phase) AS BINARY), CAST(event_manipulation AS BINARY)) > 0)
-    AND LOCATE('@lastwrite_is_loading', action_statement) = 0));
+    AND LOCATE('@lastwrite_is_loading', action_statement) = 0;
+END;;
+
+-- Forgets the triggers that can only add rows. One that names a routine, a view or another table with a trigger may do more through that.
+CREATE PROCEDURE allow_triggers()
+BEGIN
+  DELETE FROM fired_triggers WHERE body NOT REGEXP '[^a-z0-9_](update|delete|replace|call)[[:space:]`"/]' AND NOT EXISTS (
+    SELECT 1 FROM (
+      SELECT CONVERT(LOWER(routine_name) USING utf8mb4) COLLATE utf8mb4_bin AS word, '' AS owner FROM information_schema.routines WHERE routine_schema <> 'sys'
+      UNION SELECT LOWER(table_name), '' FROM information_schema.views WHERE table_schema <> 'sys'
+      UNION SELECT LOWER(event_object_table), CONCAT(event_object_schema, '.', event_object_table) FROM information_schema.triggers
+    ) AS code
+    WHERE CAST(owner AS BINARY) <> CAST(label AS BINARY) AND LOCATE(word, body) > 0
+    AND IF(word REGEXP '[^a-z0-9_]', TRUE, body REGEXP CONCAT('[^a-z0-9_]', word, '[^a-z0-9_]')));
+END;;
+
+-- Lists all triggers that stop the load, so that one round of changes is enough.
+CREATE PROCEDURE check_triggers(may_fire BOOL)
+BEGIN
+  DECLARE target INT DEFAULT (SELECT MIN(number) FROM targets);
+  WHILE target IS NOT NULL DO
+    CALL find_triggers(target);
+    SET target = (SELECT MIN(number) FROM targets WHERE number > target);
+  END WHILE;
+  IF may_fire AND @lastwrite_fire_triggers <=> 1 THEN CALL allow_triggers(); END IF;
+
+  IF EXISTS (SELECT 1 FROM fired_triggers) THEN
+    SELECT CONCAT(in_database, '.', name) AS `wrap in IF @lastwrite_is_loading IS NULL THEN ... END IF` FROM fired_triggers ORDER BY number, name;
+    CALL refuse((SELECT CONCAT('the trigger ', name, ' of ', label, ' would fire',
+      IF(@lastwrite_fire_triggers <=> 1, ' and firing is unsafe here', ''), '; wrap those above. See Triggers in: lastwrite help manual undo')
+      FROM fired_triggers ORDER BY number, name LIMIT 1));
+  END IF;
 END;;
 
 -- Adds the steps for the live foreign keys that refer to a table. The server keeps any row from losing its parent. These steps keep
@@ -136,7 +167,7 @@ BEGIN
   CLOSE child_keys;
 END;;
 
-CREATE PROCEDURE prepare_changes(fires_triggers BOOL)
+CREATE PROCEDURE prepare_changes(may_fire_triggers BOOL)
 BEGIN
   DECLARE target INT DEFAULT (SELECT MIN(number) FROM targets);
   DECLARE EXIT HANDLER FOR SQLSTATE '45000' BEGIN END;
@@ -152,8 +183,8 @@ BEGIN
       AND CAST(r.constraint_name AS BINARY) = CAST(k.constraint_name AS BINARY)
     WHERE k.referenced_table_name IS NOT NULL;
 
+  CALL check_triggers(may_fire_triggers);
   WHILE target IS NOT NULL DO
-    IF NOT fires_triggers THEN CALL check_triggers(target); END IF;
     CALL check_later_columns(target);
     CALL check_rounding(target);
     CALL add_child_steps(target);

@@ -4,8 +4,9 @@
 CREATE PROCEDURE apply_condition(target INT, row_condition LONGTEXT)
 BEGIN
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN
-    GET DIAGNOSTICS CONDITION 1 @lastwrite_error = MESSAGE_TEXT;
-    SET @lastwrite_refusal = (SELECT CONCAT('--where fails for ', label, ': ', @lastwrite_error) FROM targets WHERE number = target);
+    GET DIAGNOSTICS CONDITION 1 @lastwrite_error = MESSAGE_TEXT, @lastwrite_found = MYSQL_ERRNO;
+    SET @lastwrite_refusal = (SELECT CONCAT('--where fails for ', label, ': ', @lastwrite_error,
+      IF(@lastwrite_found = 1054, '; it applies to each table: select only those with its columns', '')) FROM targets WHERE number = target);
   END;
   CALL run(CONCAT('DELETE FROM old_', target, ' WHERE (', row_condition, CHAR(10 USING utf8mb4), ') IS NOT TRUE'));
 END;;

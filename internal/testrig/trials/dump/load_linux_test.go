@@ -31,13 +31,15 @@ func (s *shop) open(history string) {
 			FULLTEXT (city), FULLTEXT codes (code) COMMENT 'c',
 			CONSTRAINT buyer FOREIGN KEY (customer) REFERENCES customers (id) ON DELETE CASCADE) COLLATE latin2_bin ROW_FORMAT = COMPACT COMMENT 'c';
 		CREATE TABLE items (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE); CREATE TABLE totals (n INT);
-		INSERT INTO totals VALUES (0); CREATE TRIGGER counted AFTER INSERT ON orders FOR EACH ROW UPDATE shop.totals SET n = n + 1;
+		INSERT INTO totals VALUES (0); ` + countingTrigger + `;
 		INSERT INTO orders (id, customer, n) VALUES (1, 1, 1), (2, 2, 2); INSERT INTO items VALUES (1, 1)`)
 	s.shell(`rm -rf backup; mkdir backup; `+tool("mariadb-dump", "mysqldump")+
 		`-uroot --socket="$1" --single-transaction --master-data=2 --databases shop > backup/shop.sql`, s.source.socket)
 	s.sql("USE shop; " + history)
 	s.point = s.source.position(s.T)
 }
+
+const countingTrigger = "CREATE TRIGGER counted AFTER INSERT ON orders FOR EACH ROW UPDATE shop.totals SET n = n + 1"
 
 const usualHistory = "INSERT INTO shop.orders (customer, n) VALUES (3, 3); DELETE FROM customers WHERE id = 2; ALTER TABLE orders ADD note TEXT"
 
@@ -92,7 +94,9 @@ func (s *shop) filteredReplicas(port string) {
 		want := s.table("orders")
 		messages, _ := s.dump("DELETE FROM orders; INSERT INTO orders (customer) VALUES (1), (1)", "orders", "--replace")
 		assert.Contains(s, messages, "may have cascaded into shop.items")
-		require.Empty(s, s.load("SET @lastwrite_fire_triggers = 1;"))
+		require.Contains(s, s.load("SET @lastwrite_fire_triggers = 1;"), "firing is unsafe")
+		require.Empty(s, s.load("DROP TRIGGER shop.counted;"))
+		s.sql("USE shop; " + countingTrigger)
 		assert.Equal(s, want, s.table("orders"))
 		s.dump("SET foreign_key_checks = 0; DROP TABLE orders", "orders")
 		require.Empty(s, s.load())
