@@ -20,7 +20,7 @@ const (
 )
 
 // NewestTested has the last series whose real files and starts were compared with the forecasts.
-var NewestTested = map[string][2]int{ServerMariaDB: {13, 0}, ServerMySQL: {9, 6}, ServerManticore: {29, 2}}
+var NewestTested = map[string][2]int{ServerMariaDB: {13, 0}, ServerMySQL: {9, 6}, ServerManticore: {32, 2}}
 
 func (r Release) String() string { return fmt.Sprintf("%s %d.%d", r.Server, r.Series[0], r.Series[1]) }
 

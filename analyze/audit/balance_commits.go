@@ -20,13 +20,19 @@ func (r *result) unappliedCount(n *Node) uint64 {
 
 	var most uint64
 	for _, peer := range r.Nodes {
-		// A dropped table has taken its commits along.
-		if peer.Epoch > uint64(len(peer.Tables))+1 {
+		if peer.mayHaveDroppedTable() {
 			return 0
 		}
 		most = max(most, peer.tableCommits()+1-max(peer.Epoch, 1))
 	}
 	return n.LeastCommits - min(n.LeastCommits, most)
+}
+
+// isCountedInBase reports whether the tables of the base have as many commits as those of a node, and these account for its gcache.
+func (r *result) isCountedInBase(n *Node) bool {
+	hasNoOwnFiles := n.FilesSeqno == r.base.FilesSeqno || r.hasMissedFiles(n)
+	areCounted := n.hasTIDs() && r.base.hasTIDs()
+	return areCounted && hasNoOwnFiles && len(r.tablesAhead(n)) == 0 && r.unappliedCount(n) <= uint64(len(r.Nodes))
 }
 
 // withFateOfCache is for the gcache of a node whose grastate.dat names no history.

@@ -335,6 +335,8 @@ func (r *result) fateInOtherHistory(n *Node, x Range) (Fate, Reason) {
 		return Kept, renumbered
 	case r.relations[n].hasEqualRows, r.relations[n].hasNoOwnCommits:
 		return Superseded, sameRows
+	case r.base.IsErased && r.isCountedInBase(n):
+		return Superseded, countedInTables
 	case n.History == "" || r.base.History == "":
 		return Unread, notCompared
 	}

@@ -27,6 +27,13 @@ type Node struct {
 	History string `json:"history,omitempty"` // the cluster UUID; "" in Raft, and without one
 	Epoch   uint64 `json:"epoch,omitempty"`   // Manticore raises it when the set of tables changes
 
+	// FilesSeqno replaces Epoch in Manticore 32: the seqno of the last such change, or of a bulk import.
+	FilesSeqno uint64 `json:"files_seqno,omitempty"`
+	// HasDropped says that the gcache of such a node has an ALTER CLUSTER DROP.
+	HasDropped bool `json:"dropped,omitempty"`
+	// IsErased says that a start of such a node has deleted the files of Galera.
+	IsErased bool `json:"erased,omitempty"`
+
 	IsRunning    bool `json:"running,omitempty"`  // it was read while it ran, so its position is a lower bound
 	HasLeft      bool `json:"left,omitempty"`     // it was stopped cleanly, which ends its membership in a Galera view
 	IsOutsider   bool `json:"outsider,omitempty"` // it has a database, and nothing ties it to any cluster

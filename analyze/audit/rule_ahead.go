@@ -50,7 +50,7 @@ func (a *audit) checkTableCommits(n *Node) {
 // tablesAhead returns the Manticore tables of a node that have more commits than those of the base.
 func (a *audit) tablesAhead(n *Node) (ahead []Table) {
 	// A table that was created again counts from the beginning.
-	if n.History == a.base.History && n.Epoch < a.base.Epoch {
+	if a.hasMissedFiles(n) || n.History == a.base.History && n.Epoch < a.base.Epoch {
 		return nil
 	}
 
@@ -61,6 +61,12 @@ func (a *audit) tablesAhead(n *Node) (ahead []Table) {
 		}
 	}
 	return ahead
+}
+
+// hasMissedFiles reports whether a Manticore node ends before the last ALTER CLUSTER or bulk import of the base.
+func (a *audit) hasMissedFiles(n *Node) bool {
+	mayShareHistory := n.History == a.base.History || n.IsErased || a.base.IsErased
+	return mayShareHistory && n.FilesSeqno != a.base.FilesSeqno && n.end().Index < a.base.FilesSeqno
 }
 
 // endAfterPlan returns the last index that a node can have if it keeps its data.

@@ -64,7 +64,7 @@ func (a *audit) hasOwnCommits(n *Node) bool {
 	}
 
 	// A dropped table has taken its commits along.
-	return n.Epoch == a.base.Epoch && own+a.base.commitsInHistory() > kept
+	return n.Epoch == a.base.Epoch && n.FilesSeqno == a.base.FilesSeqno && own+a.base.commitsInHistory() > kept
 }
 
 // commitsInHistory returns how many of the commits in the node's tables are certainly from its present history.

@@ -26,7 +26,7 @@ func (a *audit) checkOverwrites() {
 // truncations or a replaced table explain why their TIDs fall short of the overwritten position.
 func (a *audit) wasOutlasted(n *Node, o Overwrite) bool {
 	return n.LeftAt > 0 && slices.ContainsFunc(a.Nodes, func(peer *Node) bool {
-		isExplained := peer.Epoch > uint64(len(peer.Tables))+1 || peer.tableCommits()+o.WithoutTID >= o.From
+		isExplained := peer.mayHaveDroppedTable() || peer.tableCommits()+o.WithoutTID >= o.From
 		return isExplained && peer.History == n.History && len(peer.Overwrites) == 0 && peer.LeftAt > n.LeftAt
 	})
 }
@@ -57,6 +57,9 @@ func (a *audit) mostTableCommits() (most uint64) {
 	}
 	return most
 }
+
+// mayHaveDroppedTable reports whether a table may have left the cluster, and taken its commits along.
+func (n *Node) mayHaveDroppedTable() bool { return n.HasDropped || n.Epoch > uint64(len(n.Tables))+1 }
 
 func (n *Node) tableCommits() (commits uint64) {
 	for _, t := range n.Tables {

@@ -55,7 +55,7 @@ func (j *judged) TransactionsSince(cluster string, earlier *analyze.Node) (count
 		start = analyze.Position{Bound: analyze.Exact}
 	}
 	first, last := int64(start.Index), int64(end.Index)
-	withoutTID := now.g.WithoutTID(now.m, last) - now.g.WithoutTID(now.m, first)
+	withoutTID := now.g.WithoutTID(now.m, last) - now.g.WithoutTID(now.m, first) + now.m.CountImports(first+1, last)
 	return count, start.Bound == analyze.Exact && end.Bound == analyze.Exact && count+withoutTID == last-first && !now.m.LacksDocuments()
 }
 
@@ -70,5 +70,10 @@ func haveComparableTables(a, b *state.Member) bool {
 	}
 
 	sorted := func(m *state.Member) []string { return slices.Sorted(slices.Values(m.Tables)) }
-	return isCounted(a) && isCounted(b) && a.Entry.Epoch == b.Entry.Epoch && slices.Equal(sorted(a), sorted(b))
+	if !isCounted(a) || !isCounted(b) || !slices.Equal(sorted(a), sorted(b)) {
+		return false
+	}
+
+	// A bulk import changes files_seqno too.
+	return a.Revision() == b.Revision() || a.UUID == b.UUID && a.Entry.FilesSeqno > 0 && !state.HasReplacedTable(a, b)
 }

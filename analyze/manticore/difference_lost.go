@@ -1,6 +1,7 @@
 package manticore
 
 import (
+	"cmp"
 	"io/fs"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -37,6 +38,10 @@ type LostCluster struct {
 	MayOverlap bool
 	// HasRival says that the other host may have transactions that are not part of this history.
 	HasRival bool
+	// FilesSeqno is that of an ALTER CLUSTER or a bulk import that the other host may lack, 0 if there is none. No TID counts it.
+	FilesSeqno int64
+	// KeptTIDs are those of the tables after the recovery, as long as no client has written to them.
+	KeptTIDs map[string]int64
 	// Descent is set if the history of one host began on tables of the other's.
 	Descent *Descent
 	// Overwritten is set if an SST has taken further transactions from the host, and left their binlogs.
@@ -111,8 +116,12 @@ func (s seat) lostTo(other *state.Member) LostCluster {
 	if only, ok := s.g.Surviving(); ok && only.Member == m {
 		c.Unapplied = &LostWriteSets{m.Cache.File, &m.Cache.Index, only.First, only.Last}
 	}
+	c.KeptTIDs = s.keptTIDs(other)
 	if other == nil {
 		return c
+	}
+	if s.g.MayHaveOwnFiles(m, other) {
+		c.FilesSeqno = m.Entry.FilesSeqno
 	}
 	c.Overwritten, c.OtherHistory = staleWrites(s.g, m, other), loggedTables(m.Host, true)
 	for _, name := range m.Tables {
@@ -144,6 +153,20 @@ func (s seat) lostTo(other *state.Member) LostCluster {
 	return c
 }
 
+// keptTIDs returns the TIDs of a member that the cluster continues from. What no start of s serves is added to the most advanced one.
+func (s seat) keptTIDs(other *state.Member) map[string]int64 {
+	if other == s.m && s.g.Verdict.Decided {
+		other = s.g.Member(s.g.Verdict.Recommended)
+	}
+	tids := map[string]int64{}
+	for _, name := range s.m.Tables {
+		if tid, ok := cmp.Or(other, s.m).TID(name); ok {
+			tids[name] = tid
+		}
+	}
+	return tids
+}
+
 // leadInTIDs counts the transactions that the tables of m have and those of another member of its history lack.
 func leadInTIDs(g *state.Group, m, other *state.Member) (count int64) {
 	for _, name := range m.Tables {
@@ -165,7 +188,7 @@ func (c *LostCluster) widenToCache(m *state.Member) {
 	}
 
 	first := last + 1
-	for e, ok := m.Cache.Own.Find(cached); ok && !e.TOI(); e, ok = m.Cache.Own.Find(first - 1) {
+	for e, ok := m.Cache.Own.Find(cached); ok && !m.Cache.IsAlter(e); e, ok = m.Cache.Own.Find(first - 1) {
 		first = e.Seqno
 	}
 	if first <= last {

@@ -186,7 +186,7 @@ func TestUncheckedTablesAreNotCertified(t *testing.T) {
 			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] starting daemon version '29.2.2' ...\n")
 		},
 		"NOT SERVING": func(m fstest.MapFS) {
-			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc: no knn library - NOT SERVING\n")
+			m["var/log/manticore/searchd.log"] = file("[Tue Dec 29 03:00:00.000 2026] [7] WARNING: table 't1': prealloc: mmap failed - NOT SERVING\n")
 		},
 	} {
 		files := standalone(30)

@@ -163,7 +163,7 @@ func (System) ConfiguredDirectory(machine fs.FS) (dir, product string) {
 
 // Servers returns the releases of searchd since which a start is another.
 func (System) Servers() []string {
-	return []string{"5.0.0", "6.2.0", "7.0.0", "27.0.0", "27.1.1", "28.3.1"}
+	return []string{"5.0.0", "6.2.0", "7.0.0", "27.0.0", "27.1.1", "28.3.1", "29.16.0", "30.0.0", "31.0.0", "32.0.2"}
 }
 
 // Open begins to read a host.

@@ -70,7 +70,7 @@ func StateOf(c *analyze.Cluster, n *analyze.Node) State {
 	case mustWait:
 		s.Plan = "do not start it yet"
 	case fate.IsReplaced():
-		s.Plan = prose.If(len(n.Damage) > 0 && s.Data != damaged, damaged+", ") + "will be " + string(fate)
+		s.Plan = prose.If(isDamaged(n) && s.Data != damaged, damaged+", ") + "will be " + string(fate)
 		s.Plan += prose.If(c.Units.Seqnos && fate != analyze.FateRebuilt, " for an SST")
 	case fate == analyze.FateResynced:
 		s.Plan = "will get an SST"
@@ -149,6 +149,9 @@ func leads(a *analyze.Answer, n string) bool {
 	return last >= 0 && a.Now[last].Node == n && slices.ContainsFunc(a.Then, func(c analyze.Command) bool { return c.Node != n })
 }
 
+// isDamaged does not count the files of a newer format.
+func isDamaged(n *analyze.Node) bool { return len(n.Damage) > len(n.NewerFormats()) }
+
 const zeroUUID = "00000000-0000-0000-0000-000000000000"
 
 // data says how much of the cluster's data n has.
@@ -206,7 +209,7 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return n.Lacks
 	case n.Position.Index < best.Position.Index && n.Position.Bound == analyze.Exact:
 		return lag(c, best.Position.Index-n.Position.Index)
-	case len(n.Damage) > 0:
+	case isDamaged(n):
 		return damaged
 	case n.Position.Index >= best.Position.Index && n.Position.Term < best.Position.Term:
 		return "last entries are from an older term"
@@ -216,6 +219,8 @@ func data(c *analyze.Cluster, n *analyze.Node) string {
 		return "exact position unknown"
 	case n.Gaps || hasErrorInFiles(c, n):
 		return "incomplete files"
+	case !HasPosition(best):
+		return "behind (by its tables)"
 	}
 	return prose.Either(n.Position.Index == best.Position.Index, "same position as ", "higher position than ") + best.Name
 }

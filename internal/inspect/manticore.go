@@ -42,7 +42,7 @@ func decodeClusters(r *reading) {
 	}
 	r.Text, r.Damage = true, c.Damage
 	r.is("clusters and tables of Manticore", prose.Count(len(c.Clusters), "cluster"), prose.Count(len(c.Tables), "table"))
-	r.factIf(c.Empty, "empty: the server starts with neither clusters nor tables")
+	r.factIf(c.Empty, "empty: the server exits, or before 31.0.0 starts with neither clusters nor tables")
 	for _, x := range c.Clusters {
 		r.line("cluster %s, in %s", x.Name, cmp.Or(x.Path, "the data directory itself"))
 		if x.Skipped != "" {
@@ -55,6 +55,9 @@ func decodeClusters(r *reading) {
 		}
 		if x.Epoch > 0 {
 			r.line("  epoch %d", x.Epoch)
+		}
+		if x.FilesSeqno > 0 {
+			r.line("  files_seqno %d", x.FilesSeqno)
 		}
 		if x.SelfBootstrap {
 			r.line("  bootstraps itself at startup (self_bootstrap_on_startup)")

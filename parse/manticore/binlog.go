@@ -178,7 +178,7 @@ func ReadLog(in io.Reader, at io.ReaderAt, file string, size int64) (*Log, error
 	}
 	l.End = 8
 	switch {
-	case l.Version == 15 || l.Version == LogVersion:
+	case l.Version >= 15 && l.Version <= LogVersion:
 		for l.End < size && l.Stop == EndOfFile && r.err == nil {
 			l.record(r)
 		}

@@ -14,8 +14,8 @@ const (
 )
 
 // LogVersion is the newest version of the transaction log that is known here:
-// 16 since 27.1.1, 15 since 7.0.0, 14 with 6.2, 12 with 5.0.
-const LogVersion = 16
+// 17 since 29.16.0, 16 since 27.1.1, 15 since 7.0.0, 14 with 6.2, 12 with 5.0.
+const LogVersion = 17
 
 // BinlogMetaMaxSize is how much of a binlog.meta is read.
 const BinlogMetaMaxSize = 1 << 20

@@ -15,7 +15,7 @@ const ConfigMaxSize = 16 << 20
 // A Config is what a manticore.json holds (src/searchdconfig.cpp ConfigRead).
 type Config struct {
 	File     string         `json:"file"`
-	Empty    bool           `json:"empty"` // no byte in it: the server starts with neither clusters nor tables
+	Empty    bool           `json:"empty"` // no byte in it
 	Whole    bool           `json:"whole"` // it was read to its last bracket
 	Clusters []Cluster      `json:"clusters"`
 	Tables   []Table        `json:"tables"`
@@ -34,11 +34,31 @@ type Cluster struct {
 	TablesAt      parse.Span `json:"tables_at"`
 	Path          string     `json:"path"` // relative to data_dir, "" for data_dir itself
 	PathAt        parse.Span `json:"path_at"`
-	Epoch         int64      `json:"epoch"`          // cluster_epoch, 0 before 24.0.0
+	Epoch         int64      `json:"epoch"`          // cluster_epoch, from 24.0.0 to 31
 	SelfBootstrap bool       `json:"self_bootstrap"` // self_bootstrap_on_startup
 	SelfAt        parse.Span `json:"self_at"`
 	User          string     `json:"user"`
 	Skipped       string     `json:"skipped"` // the server's warning when it leaves the entry out, "" if it takes it
+
+	// FilesSeqno replaces Epoch since 32.0.0. It is the seqno of the last ALTER CLUSTER ADD or DROP, or bulk import.
+	FilesSeqno int64 `json:"files_seqno,omitempty"`
+}
+
+// A Revision changes with each command whose table files travel outside its write set. A node needs an SST unless it has that of
+// its donor (src/searchdreplication.cpp CheckForceSst). The zero value says nothing.
+type Revision struct{ Epoch, FilesSeqno int64 }
+
+// Revision returns that of the cluster's tables.
+func (c *Cluster) Revision() Revision { return Revision{c.Epoch, c.FilesSeqno} }
+
+// IsZero reports whether manticore.json has neither value.
+func (r Revision) IsZero() bool { return r == Revision{} }
+
+func (r Revision) String() string {
+	if r.FilesSeqno > 0 {
+		return fmt.Sprintf("files_seqno %d", r.FilesSeqno)
+	}
+	return fmt.Sprintf("cluster_epoch %d", r.Epoch)
 }
 
 // An Option is one provider option. The values of options whose names speak
@@ -130,6 +150,7 @@ func (c *Config) addCluster(v *jsonValue) {
 	if x := v.child("cluster_epoch"); x != nil {
 		out.Epoch, _ = x.integer()
 	}
+	out.FilesSeqno, _ = v.child("files_seqno").integer()
 	if x := v.child("self_bootstrap_on_startup"); x != nil {
 		out.SelfBootstrap = x.kind == jsonBool && x.text == "true"
 		out.SelfAt = x.span(c.File, field+".self_bootstrap_on_startup")

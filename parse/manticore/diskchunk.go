@@ -11,8 +11,9 @@ import (
 	"github.com/lastwrite/lastwrite/parse"
 )
 
-// chunkVersion is the newest format of a disk chunk whose files are known here (src/sphinx.h INDEX_FORMAT_VERSION).
-const chunkVersion = 72
+// chunkVersion is the newest format of a disk chunk whose files are known here (src/sphinxint.h INDEX_FORMAT_VERSION).
+// 73 and 74 have the files of 71 and 72 (src/docidlookup.h FixedIndexFormatVersion).
+const chunkVersion = 74
 
 // A DiskChunk is what the header of a disk chunk, its .sph file, says about the other files.
 type DiskChunk struct {

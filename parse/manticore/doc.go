@@ -8,8 +8,8 @@
 // is the business of package analyze/manticore.
 //
 // Files named below are those of manticoresoftware/manticoresearch below src,
-// read at release-29.0.2. "Measured" marks what was seen in directories of that
-// release with the provider galera-3 25.3.37.
+// read at release-29.0.2 and at 32.2.41. "Measured" marks what was seen in directories
+// of these releases with the provider galera-3 25.3.37.
 //
 // Integers are little-endian, offsets are in bytes. varint is a number in
 // groups of seven bits, the most significant group first, the high bit set on
@@ -30,7 +30,7 @@
 //	                              by default
 //	PATH/grastate.dat.new, .old   a start with --new-cluster-force that did not end
 //	                              (replication/grastate.cpp NewClusterForce)
-//	TABLE/TABLE.meta, .ram, …     a table
+//	TABLE/TABLE.meta, .ram, …     a table; see TableIn for its name
 //	binlog/binlog.meta, .NNNN     the transaction log; binlog_path moves it, an empty
 //	                              value turns it off
 //	/dev/shm/mcrpl_…              positions of the clusters, outside of data_dir
@@ -39,14 +39,15 @@
 //
 // (searchdconfig.cpp ClusterDesc_t::Parse, IndexDesc_t::Parse, ConfigRead)
 // An object; the server's parser also takes unquoted names and single quotes.
-// An empty or missing file is a node without tables. A syntax error ends the
-// start.
+// A missing file is a node without tables, and so is an empty one before 31.0.0.
+// A syntax error ends the start.
 //
 //	/clusters/NAME/nodes                      array of "host:port", or one text with commas
 //	/clusters/NAME/options                    object, or one text "name=value;…"
 //	/clusters/NAME/indexes                    array of table names
 //	/clusters/NAME/path                       directory below data_dir
-//	/clusters/NAME/cluster_epoch              number, since 24.0.0
+//	/clusters/NAME/cluster_epoch              number, from 24.0.0 to 31
+//	/clusters/NAME/files_seqno                number, since 32.0.0; omitted if 0
 //	/clusters/NAME/self_bootstrap_on_startup  since 28.3.1
 //	/clusters/NAME/user                       since 28.4.1
 //	/indexes/NAME/type, path                  the directory's name; if it holds a slash, the
@@ -66,7 +67,7 @@
 // # binlog.NNNN
 //
 // (binlog.cpp ReplayBinlog, ReplayIndexAdd, ReplayTxn, ReplayCacheAdd) u32 magic
-// "SPBL", u32 version, then records. Versions 15 and 16:
+// "SPBL", u32 version, then records. Versions 15 to 17:
 //
 //	u32 marker "TXN!"   not part of the CRC
 //	u8 operation

@@ -152,7 +152,7 @@ func TestBinlogMeta(t *testing.T) {
 		require.NotNil(t, ParseBinlogMeta("binlog.meta", b[:n], int64(n)).Damage, "prefix %d", n)
 	}
 	assert.Equal(t, parse.Trailing, ParseBinlogMeta("binlog.meta", append(b, 0), 12).Damage.Kind)
-	assert.Equal(t, parse.NewVersion, ParseBinlogMeta("m", []byte("SPLI\x11\x00\x00\x00\x04\x00"), 10).Damage.Kind)
+	assert.Equal(t, parse.NewVersion, ParseBinlogMeta("m", []byte("SPLI\x12\x00\x00\x00\x04\x00"), 10).Damage.Kind)
 	assert.Equal(t, parse.BadMagic, ParseBinlogMeta("m", []byte("SPLX\x10\x00\x00\x00\x04\x00"), 10).Damage.Kind)
 	huge := append([]byte("SPLI\x10\x00\x00\x00\x04"), 0x8f, 0xff, 0xff, 0xff, 0x7f)
 	assert.Equal(t, parse.Truncated, ParseBinlogMeta("m", huge, int64(len(huge))).Damage.Kind)

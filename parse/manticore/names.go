@@ -1,9 +1,12 @@
 package manticore
 
 import (
+	"encoding/hex"
 	"path"
+	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // A Kind is the kind of a file below a data directory, by its name alone.
@@ -78,3 +81,24 @@ func LogNumber(base string) (uint64, bool) {
 	n, err := strconv.ParseUint(digits, 10, 32)
 	return n, err == nil
 }
+
+// TableIn returns the name of the table in a directory. Since 29.3.0, a name that some file system could refuse is written
+// in hexadecimal, or as a hash if it is long (src/fileutils.cpp sphGetTablePhysicalName). ok is false if it cannot be decoded.
+func TableIn(directory string) (name string, ok bool) {
+	digits, isEncoded := strings.CutPrefix(directory, "@manticore_u_")
+	if !isEncoded {
+		return directory, !strings.HasPrefix(directory, "@manticore_h_")
+	}
+
+	decoded, err := hex.DecodeString(digits)
+	if err != nil || len(decoded) == 0 || !utf8.Valid(decoded) {
+		return directory, false
+	}
+	return string(decoded), true
+}
+
+// The lexer has no escapes inside backticks, and takes other letters than those of ASCII since 29.3.0 (src/sphinxql.l).
+var identifier = regexp.MustCompile(`^[\pL\pM\pN_@]+$`)
+
+// IsIdentifier reports whether the name of a table or column can be written in a statement.
+func IsIdentifier(name string) bool { return identifier.MatchString(name) }

@@ -23,13 +23,9 @@ const (
 // (src/sphinxrt.cpp META_VERSION) and of percolate tables (src/sphinxpq.cpp). A
 // server refuses to serve a table whose version is newer than its own.
 const (
-	TableMetaVersion     = 24
+	TableMetaVersion     = 25 // since 29.16.0
 	PercolateMetaVersion = 9
 )
-
-// BulkImportVersion is the newest meta_version that is read: that of 32.0, which added a bulk import. It has the keys and the RAM
-// segments of 24, and only adds stored fields for chunked embeddings (src/sphinxrt.cpp at 5cc8be46).
-const BulkImportVersion = 25
 
 // percolateVersionOf6 is what 6.3.8 writes. 7.0.0 returned to 9, and reserves 11 for the next change (src/sphinxpq.cpp META_VERSION).
 const percolateVersionOf6 = 10
@@ -152,7 +148,7 @@ func (m *TableMeta) json(in io.Reader, size int64) error {
 		}
 	}
 	m.Columnar = slices.ContainsFunc(root.child("schema").elements("attributes"), isColumnar)
-	newest := int64(BulkImportVersion)
+	newest := int64(TableMetaVersion)
 	if m.Percolate {
 		newest = percolateVersionOf6
 	}

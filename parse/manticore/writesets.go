@@ -11,8 +11,10 @@ import (
 // Commands of write sets (src/accumulator.h ReplCmd_e).
 const (
 	commandTruncate   = 2
+	commandDropTable  = 4
 	commandUpdateAPI  = 6
-	commandUpdateJSON = 8 // the last that changes a table; the others name users
+	commandUpdateJSON = 8 // the next three name users
+	commandBulkImport = 12
 )
 
 // maxCommandHeader holds a command, its version, and a table's name, which is also the name of a file.
@@ -27,6 +29,8 @@ type WriteSets struct {
 	LastWrite   map[string]int64 `json:"last_write,omitempty"`   // the highest seqno, by table
 	LastAlter   map[string]int64 `json:"last_alter,omitempty"`   // that of ALTER CLUSTER ADD or DROP; older bundles lack it
 	LastUpdates []int64          `json:"last_updates,omitempty"` // the seqnos of the latest UPDATEs; likewise
+	LastDrop    int64            `json:"last_drop,omitempty"`    // the seqno of the last ALTER CLUSTER DROP; likewise
+	Imports     []int64          `json:"imports,omitempty"`      // the seqnos of bulk imports, which do not advance a TID; likewise
 }
 
 // Updates counts the UPDATEs. isAll is false if there may be more.
@@ -42,14 +46,21 @@ func ReadWriteSets(r io.ReaderAt, c *galera.Cache) (*WriteSets, error) {
 		if table == "" || ChangesUsers(head) {
 			return
 		}
-		if e.TOI() { // one statement can name several tables (src/searchdreplication.cpp ClusterAlterAdd)
+
+		command := binary.LittleEndian.Uint16(head)
+		if command == commandDropTable {
+			w.LastDrop = e.Seqno
+		}
+		if e.TOI() && command != commandBulkImport { // one statement can name several tables (src/searchdreplication.cpp ClusterAlterAdd)
 			for name := range strings.SplitSeq(table, ",") {
 				w.LastAlter[strings.TrimSpace(name)] = e.Seqno
 			}
 			return
 		}
 		w.LastWrite[table] = e.Seqno
-		switch command := binary.LittleEndian.Uint16(head); {
+		switch {
+		case command == commandBulkImport:
+			w.Imports = append(w.Imports, e.Seqno)
 		case command == commandTruncate:
 			w.Truncations = append(w.Truncations, e.Seqno)
 		case command >= commandUpdateAPI:
@@ -58,7 +69,12 @@ func ReadWriteSets(r io.ReaderAt, c *galera.Cache) (*WriteSets, error) {
 	})
 }
 
-// ChangesUsers reports whether the data of a write set changes users or permissions. It may hold password hashes then.
+// ChangesUsers reports whether the data of a write set changes users or permissions, or has an unknown command that may.
+// It may hold password hashes then.
 func ChangesUsers(data []byte) bool {
-	return len(data) >= 2 && binary.LittleEndian.Uint16(data) > commandUpdateJSON
+	if len(data) < 2 {
+		return false
+	}
+	command := binary.LittleEndian.Uint16(data)
+	return command > commandUpdateJSON && command != commandBulkImport
 }

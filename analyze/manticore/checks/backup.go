@@ -18,6 +18,8 @@ func checkManifest(_ *state.Ranking, m *state.Member) check.Problems {
 	if len(missing) == 0 {
 		return nil
 	}
-	return check.Problems{check.New("LWM050", h.Name, h.File(missing[0], "missing"),
-		"The backup lacks %s that its manifest.json lists, such as %s.", prose.Count(len(missing), "file"), missing[0])}
+	p := check.New("LWM050", h.Name, h.File(missing[0], "missing"),
+		"The backup lacks %s that its manifest.json lists, such as %s.", prose.Count(len(missing), "file"), missing[0])
+	p.IsOfAnyFormat = true
+	return check.Problems{p}
 }

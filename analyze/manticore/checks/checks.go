@@ -33,6 +33,7 @@ var MemberChecks = []check.Node[*state.Ranking, *state.Member]{
 	checkClusterEntry,
 	checkStateFile,
 	checkTableAccess,
+	checkNamelessTables,
 	checkLoggedCorruption,
 	checkRecordedDifference,
 	ifStopped(checkPosition),

@@ -65,6 +65,9 @@ func checkRegistry(_ *state.Ranking, m *state.Member) (found check.Problems) {
 	case c == nil:
 		found = append(found, check.New("LWM002", h.Name, append(h.File(name, "missing"), left...),
 			"Without this file searchd silently starts with no tables and no clusters.%s Restore it before you start the node.", other))
+	case h.RefusesEmptyRegistry():
+		found = append(found, check.New("LWM002", h.Name, append(h.File(name, "0 bytes"), left...),
+			"searchd exits with \"file is empty\". The tables are not affected. Do not delete the file: searchd would then start without them.%s", other))
 	case c.Empty:
 		found = append(found, check.New("LWM002", h.Name, append(h.File(name, "0 bytes"), left...),
 			"searchd treats an empty file as a node without tables or clusters, and starts without a warning.%s", other))
@@ -78,7 +81,9 @@ func checkRegistry(_ *state.Ranking, m *state.Member) (found check.Problems) {
 	}
 	startsEmpty := h.Broken() && (h.Config == nil || len(h.Config.Damage) == 0)
 	if startsEmpty && len(h.Tables) > 0 && !h.IsBackup {
-		found[0] = found[0].With(state.Rewritten).Forbids(do.Start{Within: "before the repair", Why: "searchd would serve no table"}.On(nil))
+		if found[0] = found[0].With(state.Rewritten); !h.RefusesEmptyRegistry() {
+			found[0] = found[0].Forbids(do.Start{Within: "before the repair", Why: "searchd would serve no table"}.On(nil))
+		}
 		if len(h.Parts)+len(h.Orphans) == 0 && !h.IsUsable(h.Salvage) { // no peer has the file
 			found[0].Severity = analyze.Error
 			found[0].Detail += " The repair rebuilds the file from the table directories."

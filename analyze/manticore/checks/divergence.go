@@ -8,6 +8,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/kit/lists"
@@ -80,8 +81,8 @@ func checkTableLists(g *state.Group) (found check.Problems) {
 	listed := lists.Where(counted, func(m *state.Member) bool { return m.Entry != nil && !m.Host.Broken() })
 	shape := func(m *state.Member) string {
 		text := "tables " + prose.Join(slices.Sorted(slices.Values(m.Entry.Tables)))
-		if m.Entry.Epoch > 0 {
-			text += fmt.Sprintf(" at cluster_epoch %d", m.Entry.Epoch)
+		if !m.Revision().IsZero() {
+			text += " at " + m.Revision().String()
 		}
 		return text
 	}
@@ -96,9 +97,10 @@ func checkTableLists(g *state.Group) (found check.Problems) {
 		return m.Host.At(m.Entry.TablesAt, shape(m))
 	})
 	parts := lists.Map(shapes, func(same []*state.Member) string { return prose.Join(state.Names(same)) + ": " + shape(same[0]) })
+	hasFilesSeqno := g.NewestServer().AtLeast(ondisk.HasFilesSeqno)
 	found = append(found, check.New("LWM031", "", evidence,
-		"%s. An ALTER CLUSTER ran in between, or a node dropped a table that it could not load. "+
-			"A node whose cluster_epoch differs from the donor's deletes its grastate.dat and galera.cache and requests an SST.",
-		strings.Join(parts, "; ")))
+		"%s. An ALTER CLUSTER%s ran in between, or a node dropped a table that it could not load. "+
+			"A node whose %s differs from the donor's deletes its grastate.dat and galera.cache and requests an SST.",
+		strings.Join(parts, "; "), prose.If(hasFilesSeqno, " or a bulk import"), prose.Either(hasFilesSeqno, "files_seqno", "cluster_epoch")))
 	return found
 }

@@ -18,6 +18,13 @@ func checkStartOrder(g *state.Group) check.Problems {
 	}
 	list := Asking(g)
 	evidence := analyze.Gather(list[:min(len(list), 16)], (*state.Member).Nodes)
+	if OnlyErases(g) {
+		return check.Problems{check.New("LWM064", "", evidence,
+			"Normal starts do not bring the cluster up: %s would all stay closed. Each node but the first can delete its grastate.dat and "+
+				"galera.cache, and with them its position and its last write sets. The tables are not changed.",
+			prose.Join(state.Names(list))).With(state.Rewritten)}
+	}
+
 	cost := "A joining node loses the transactions that the second node does not have."
 	if last, lacks := Behind(g); last != nil {
 		cost = fmt.Sprintf("If the second node is %s, all nodes lose %s.", last.NodeName(), prose.Count(lacks, "transaction"))
@@ -38,9 +45,13 @@ func staysClosed(g *state.Group) check.Problems {
 	}
 	evidence := analyze.Gather(stuck[:min(len(stuck), 16)], (*state.Member).Nodes)
 	text := "If started now, %s finds no peer: searchd runs and its tables are readable, but it does not join the cluster."
-	if g.NewestServer().AtLeast(ondisk.ChecksPeers) {
-		text += " --new-cluster and --new-cluster-force do not help. With an empty node list in its manticore.json, a normal start bootstraps the cluster."
-	} else {
+	const withoutList = " With an empty node list in its manticore.json, a normal start bootstraps the cluster."
+	switch server := g.NewestServer(); {
+	case server.AtLeast(ondisk.StartsAlone):
+		text += withoutList
+	case server.AtLeast(ondisk.ChecksPeers):
+		text += " Before 32.0.2, --new-cluster and --new-cluster-force do not help." + withoutList
+	default:
 		text += " Before 28.3.1 the failed start also removes the cluster from manticore.json at the next save, so start nothing until one node is " +
 			"bootstrapped."
 	}
@@ -66,6 +77,11 @@ func OrderMatters(g *state.Group) bool {
 	}) && !slices.ContainsFunc(list, func(m *state.Member) bool {
 		return m.Host.Server.Exact && !m.Host.Server.Version.AtLeast(ondisk.TakesClosed)
 	})
+}
+
+// OnlyErases reports whether the nodes for which the OrderMatters are all of a release that erases their state instead.
+func OnlyErases(g *state.Group) bool {
+	return !slices.ContainsFunc(Asking(g), func(m *state.Member) bool { return !m.Host.Server.Version.AtLeast(ondisk.StaysClosed) })
 }
 
 // asks reports whether the list of nodes of m has the address of o. If that is

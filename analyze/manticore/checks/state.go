@@ -65,6 +65,10 @@ func checkStateFile(_ *state.Ranking, m *state.Member) (found check.Problems) {
 		return check.Problems{p.Harmless("the directory contains only Galera's state, no tables")}
 	}
 	switch s := m.State; {
+	case m.IsErased():
+		found = append(found, check.New("LWM005", h.Name, m.QuoteState("uuid"),
+			"A start beside peers that were outside the cluster has deleted grastate.dat and galera.cache. "+
+				"The tables are not affected, and the node is ranked by them.").With(state.Rewritten))
 	case s == nil:
 		found = append(found, check.New("LWM005", h.Name, h.File(m.StatePath(), "missing"),
 			"Without grastate.dat Galera treats the node as new: --new-cluster creates a new history at seqno 0, and --new-cluster-force fails because "+

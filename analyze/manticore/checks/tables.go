@@ -12,6 +12,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
 
@@ -78,6 +79,22 @@ func TablesToCheck(m *state.Member) []string {
 	return m.Tables
 }
 
+func describeNameless(m *state.Member, t *ondisk.Table) check.Problem {
+	return check.New("LWM017", m.NodeName(), m.Host.File(t.Base+".meta", t.Refused),
+		"The name of directory %s is a hash, and only manticore.json had that of its table. Its files are not changed. "+
+			"If you know the name, move the directory out of the data directory after the start, and load it with IMPORT TABLE.",
+		t.Name).With(state.UnservedTable)
+}
+
+// checkNamelessTables reports a member with a table that cannot be compared with those of its peers.
+func checkNamelessTables(k *state.Ranking, m *state.Member) check.Problems {
+	h := m.Host
+	nameless := h.TablesWhere(h.TableNames(), func(t *ondisk.Table) bool { return t.IsNameless && !slices.Contains(TablesToCheck(m), t.Name) })
+	return lists.Map(nameless, func(name string) check.Problem {
+		return unlessHeldElsewhere(k, m, describeNameless(m, h.Tables[name]), "a table of "+h.Name+" has lost its name, and was not compared")
+	})
+}
+
 // checkTables reports replicated tables that a start does not serve, or whose TID
 // does not count commits.
 func checkTables(_ *state.Ranking, m *state.Member) (found check.Problems) {
@@ -92,6 +109,10 @@ func checkTables(_ *state.Ranking, m *state.Member) (found check.Problems) {
 				found = append(found, p.With(state.ReplacedByTransfer).LossUnknown(fmt.Sprintf("the manticore.json of %s does not list table %s", h.Name, name)))
 			}
 		case t.Refused != "":
+			if t.IsNameless {
+				found = append(found, describeNameless(m, t))
+				continue
+			}
 			evidence := h.File(t.Base+".meta", t.Refused)
 			if t.Meta != nil && t.Meta.Damage != nil {
 				evidence = h.Damage(t.Meta.Damage)

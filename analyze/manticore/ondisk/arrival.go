@@ -42,7 +42,7 @@ func beganOnTables(history []*Part) bool {
 	for _, p := range history {
 		seqno, isExact := p.Exact(false)
 		if c := p.Cache; c != nil && c.UUID == p.HistoryUUID() {
-			if first, ok := c.Index.Find(1); ok && first.TOI() && len(c.Segments) == 1 {
+			if first, ok := c.Index.Find(1); ok && c.IsAlter(first) && len(c.Segments) == 1 {
 				return false
 			}
 			if !isExact {
@@ -67,7 +67,7 @@ func (p *Part) StartsWithWrite() bool {
 		return false
 	}
 	first, ok := p.Cache.Own.Find(1)
-	return ok && !first.TOI()
+	return ok && !p.Cache.IsAlter(first)
 }
 
 // findArrival returns nil unless the logs show the start that began the node's history, and the node's own.

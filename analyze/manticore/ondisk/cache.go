@@ -58,6 +58,15 @@ func (c *cache) Place(seqno int64) parse.Span {
 	return span
 }
 
+// IsAlter reports whether a write set is an ALTER CLUSTER. A bulk import is isolated too, but only writes documents.
+func (c *cache) IsAlter(e galera.Entry) bool {
+	if c.WriteSets == nil {
+		return e.TOI()
+	}
+	_, isImport := slices.BinarySearch(c.WriteSets.Imports, e.Seqno)
+	return e.TOI() && !isImport
+}
+
 // Holding returns the last seqno of the cache that tables hold which count so
 // many transactions: every write set is one, except schema changes and WithoutTID.
 func (c *cache) Holding(transactions int64) (seqno int64) {

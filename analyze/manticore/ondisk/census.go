@@ -40,9 +40,10 @@ type loggedChange struct {
 
 // storedRows are the rows that the chunks have of one document.
 type storedRows struct {
-	alive   int32
-	hasDead bool
-	isInRAM bool
+	alive    int32
+	hasDead  bool
+	isInRAM  bool
+	isOnDisk bool // alive in a disk chunk
 }
 
 // A simulation has the logged transactions of a table, and the rows of the documents that they change.
@@ -153,11 +154,44 @@ func (s *simulation) dropTruncated() {
 	}
 }
 
+// dropBeforeImport forgets the skipped transactions that may precede a bulk import, and that would then delete or update its
+// documents. An import is not logged. It saves a RAM chunk that has documents, which ends the binlog, and otherwise only
+// the TID (src/sphinxrt.cpp AttachDiskIndexImpl). So it can follow only a transaction that left the RAM chunk empty.
+func (s *simulation) dropBeforeImport() {
+	inRAM := map[int64]bool{}
+	for id, rows := range s.rows {
+		inRAM[id] = rows.isInRAM
+	}
+
+	count, isHarmful, end := s.aliveInRAM, false, 0
+	for i, change := range s.skipped {
+		isHarmful = isHarmful || change.IsUpdate
+		for _, id := range change.Killed {
+			isHarmful = isHarmful || s.rows[id].isOnDisk
+			if inRAM[id] {
+				inRAM[id] = false
+				count--
+			}
+		}
+		for _, id := range change.Written {
+			inRAM[id] = true
+			count++
+		}
+		if count == 0 && isHarmful {
+			end, isHarmful = i+1, false
+		}
+	}
+	s.skipped = s.skipped[end:]
+}
+
 // census decides whether skipped transactions have to be replayed, and counts the documents.
 func (s *simulation) census(origin logOrigin, hasDeadChunks bool) *Census {
 	counts := s.replay(nil)
 	c := &Census{Served: counts.final}
-	if s.dropTruncated(); len(s.skipped) > 0 {
+	if s.dropTruncated(); origin.mayHaveImported {
+		s.dropBeforeImport()
+	}
+	if len(s.skipped) > 0 {
 		c.Rewind, c.IsUncertain = s.findRewind(counts, origin, hasDeadChunks)
 	}
 	if c.Rewind != nil {

@@ -33,7 +33,10 @@ func (p *Part) firstLogOfLife(name string, all []*Part) (first int, ok bool) {
 
 	// Between two runs of the server, an SST from an older history lowers a TID too. Those records are a loss.
 	wasAltered := slices.ContainsFunc(all, func(o *Part) bool {
-		return o.HistoryUUID() == p.HistoryUUID() && o.lastAlter(name) > 0 && o.Entry.Epoch > 2
+		if o.HistoryUUID() != p.HistoryUUID() || o.lastAlter(name) == 0 {
+			return false
+		}
+		return o.Entry.Epoch > 2 || o.Entry.FilesSeqno > 0 && o.HasCachedDrop()
 	})
 	for i, l := range t.Logs {
 		if l.Restart != nil || i > 0 && wasAltered && l.First <= t.Logs[i-1].finalTID() {
@@ -63,6 +66,15 @@ func (p *Part) isUnwrittenSinceReceipt(name string, all []*Part) bool {
 		}
 		return other.Meta.TID == t.Meta.TID && other.Meta.Bytes == t.Meta.Bytes && other.Whole == other.Meta.TID
 	})
+}
+
+// HasCachedDrop reports whether the member has received an ALTER CLUSTER DROP in its history, as far as its cache shows.
+func (p *Part) HasCachedDrop() bool {
+	if p.Cache == nil || p.Cache.WriteSets == nil || p.Cache.UUID != p.HistoryUUID() {
+		return false
+	}
+	_, isOwn := p.Cache.Own.Find(p.Cache.WriteSets.LastDrop)
+	return isOwn && p.Cache.WriteSets.LastDrop > 0
 }
 
 // lastAlter returns the seqno of the last ALTER CLUSTER for a table that the member has received in its history, 0 if its cache has none.

@@ -36,6 +36,7 @@ type ClusterFacts struct {
 	Indexes       []string `json:"indexes"`
 	Epoch         int64    `json:"cluster_epoch"`
 	SelfBootstrap bool     `json:"self_bootstrap_on_startup"`
+	FilesSeqno    int64    `json:"files_seqno,omitempty"`
 }
 
 // StateFacts is grastate.dat.

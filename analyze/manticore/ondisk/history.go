@@ -2,6 +2,7 @@ package ondisk
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -78,9 +79,14 @@ func (p *Part) loggedSST() bool {
 // (src/searchdreplication.cpp ReplicationServiceStart).
 func (p *Part) FailedToJoin() bool { return p.Host.LastRunLogged(p.IsJoinFailure) }
 
+// joinFailures follow the name of the cluster (src/searchdreplication.cpp Connect, GiveUpClusterRejoin;
+// src/replication/cluster_check_node.cpp CheckRemotesReachThisNode).
+var joinFailures = regexp.MustCompile(`^(, no nodes available|, no replication address in nodes|: no node answered the check|` +
+	`: node '[^']*' cannot reach this node|: rejoin by SST failed)`)
+
 func (p *Part) IsJoinFailure(line string) bool {
-	return strings.HasPrefix(line, "WARNING: remote version check failed: cluster '"+p.Name+"'") ||
-		strings.HasPrefix(line, "WARNING: cluster '"+p.Name+"', no nodes available")
+	rest, isOfCluster := strings.CutPrefix(line, "WARNING: cluster '"+p.Name+"'")
+	return isOfCluster && joinFailures.MatchString(rest) || strings.HasPrefix(line, "WARNING: remote version check failed: cluster '"+p.Name+"'")
 }
 
 // LoggedStarts returns the times of the starts that joined this cluster, and that of the first failed one after them.
@@ -103,6 +109,26 @@ func (p *Part) LoggedStarts() (joined []time.Time, closedSince time.Time) {
 		hasFailed = false
 	}
 	return joined, closedSince
+}
+
+// HasOutlasted reports whether the logs show that p was still a member when o had stopped being one for the last time.
+func (p *Part) HasOutlasted(o *Part) bool {
+	own, other := p.lastRunAsMember(), o.lastRunAsMember()
+	if own == nil || !other.wasShutDown() { // the log of a crashed server does not show when it ended
+		return false
+	}
+
+	end := other.LastTime().Add(p.Host.UtcOffset() - o.Host.UtcOffset())
+	return own.Start().Before(end) && own.LastTime().After(end)
+}
+
+func (p *Part) lastRunAsMember() ServerRun {
+	for _, run := range slices.Backward(p.Host.Runs()) {
+		if !run.Logged(p.IsJoinFailure) {
+			return run
+		}
+	}
+	return nil
 }
 
 func (h *Host) LastRunLogged(matches func(line string) bool) bool {
@@ -148,7 +174,7 @@ func (p *Part) LedAlone() bool {
 	if p.View != nil && p.View.Bootstrap {
 		return true
 	}
-	return provider.IsMarkedSafe(p.State)
+	return provider.IsMarkedSafe(p.State) && !p.IsErased() // a new grastate.dat has that flag too
 }
 
 // DiedAlone reports whether a start could restore such a Primary Component from gvwstate.dat.

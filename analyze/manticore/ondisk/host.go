@@ -69,6 +69,7 @@ var _ audit.Directory = (*Host)(nil)
 
 // A Table is the forecast for one real-time or percolate table.
 type Table struct {
+	Name    string
 	Base    string // path of its files without their endings, below the host root; "" if outside
 	Meta    *manticore.TableMeta
 	Refused string // why the server does not serve it, "" if it does
@@ -86,7 +87,8 @@ type Table struct {
 
 	EarlierLife string // a binlog with records of a replaced table that a start would replay
 
-	IsOpaque bool // see hasUnknownLayout; its chunks are not examined
+	IsOpaque   bool // see hasUnknownLayout; its chunks are not examined
+	IsNameless bool // Name is that of its directory, which is a hash
 }
 
 // Held is how many transactions of a table the files of the host hold, 0 if it
@@ -233,7 +235,7 @@ func (h *Host) findMemory() {
 }
 
 func (h *Host) addTable(name, base string) {
-	t := &Table{Base: base, RAM: -1}
+	t := &Table{Name: name, Base: base, RAM: -1}
 	if base != "" {
 		t.Meta = h.Files.At(base + ".meta").Table
 		if size, ok := h.Sizes[base+".ram"]; ok {
@@ -278,8 +280,15 @@ func (h *Host) findTables() {
 	if !h.Broken() || h.Salvage != h.Config {
 		return
 	}
-	for _, name := range lists.Where(h.TableDirs, func(name string) bool { return h.Tables[name] == nil }) {
-		h.addTable(name, path.Join(h.Data, name, name))
+	for _, dir := range h.UnlistedTables() {
+		name, isNamed := manticore.TableIn(dir)
+		if h.Tables[name] != nil {
+			continue
+		}
+		h.addTable(name, path.Join(h.Data, dir, dir))
+		if t := h.Tables[name]; !isNamed { // searchd ignores an entry under the name of the directory
+			t.IsNameless, t.Refused, t.DeadChunks = true, "only manticore.json had its name", nil
+		}
 	}
 }
 

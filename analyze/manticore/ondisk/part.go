@@ -50,6 +50,22 @@ func (p *Part) Zeroed() bool {
 	return marked && (!p.State.SafeToBootstrap || p.Cache != nil && p.Cache.UUID != "")
 }
 
+// IsErased reports whether a start has deleted Galera's files, and got no new state. It does so unless a peer answers with
+// its own revision, which a closed one never does (src/searchdreplication.cpp ForceSst, ClusterGetRemoteFilesSeqNo).
+func (p *Part) IsErased() bool {
+	hasBlankState := p.State != nil && !provider.HasHistory(p.State) && !p.Zeroed()
+	hasBlankCache := p.Cache != nil && p.Cache.UUID == ""
+	return hasBlankState && hasBlankCache && p.Entry != nil && p.Host.Server.Version.AtLeast(StaysClosed)
+}
+
+// Revision returns that of the member's tables. It is zero if manticore.json does not have it.
+func (p *Part) Revision() manticore.Revision {
+	if p.Entry == nil {
+		return manticore.Revision{}
+	}
+	return p.Entry.Revision()
+}
+
 // Clean reports whether grastate.dat has a position.
 func (p *Part) Clean() bool { return provider.HasPosition(p.State) }
 

@@ -64,9 +64,21 @@ func (r *replay) refuse(format string, args ...any) {
 // configStart is ConfigRead (src/searchdconfig.cpp). Of what the JSON parser
 // prints only the beginning is known.
 func (h *Host) configStart() {
-	if c := h.Config; c != nil && len(c.Damage) > 0 {
-		h.Replay.refuse("failed to use JSON config %s:", path.Join(h.DataDir, "manticore.json"))
+	switch c := h.Config; {
+	case c != nil && len(c.Damage) > 0:
+		h.Replay.refuse("%s", h.registryError())
+	case h.RefusesEmptyRegistry():
+		h.Replay.refuse("%s file is empty", h.registryError())
 	}
+}
+
+func (h *Host) registryError() string {
+	return fmt.Sprintf("failed to use JSON config %s:", path.Join(h.DataDir, "manticore.json"))
+}
+
+// RefusesEmptyRegistry reports whether manticore.json is empty, and the server is known to exit for that.
+func (h *Host) RefusesEmptyRegistry() bool {
+	return h.Config != nil && h.Config.Empty && h.Server.Version.AtLeast(refusesEmpty)
 }
 
 func (h *Host) metaStart() {
@@ -79,7 +91,7 @@ func (h *Host) metaStart() {
 	case m.Damage.Offset == 0: // the magic number is wrong or missing
 		h.Replay.refuse("invalid meta file %s", name)
 	case m.Damage.Kind == parse.BadVersion:
-		h.Replay.refuse("binlog meta file %s is v.%d, binary is v.%d; recovery requires previous binary version", name, m.Version, manticore.LogVersion)
+		h.Replay.refuse("binlog meta file %s is v.%d, binary is v.%d; recovery requires previous binary version", name, m.Version, h.Server.ListVersion())
 	}
 }
 

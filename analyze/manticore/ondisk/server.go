@@ -1,6 +1,7 @@
 package ondisk
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -34,6 +35,12 @@ var (
 	correctsCount = Version{27, 1, 1} // a start corrects total_documents, which a crash can leave too high (sphinxrt.cpp Prealloc; read in 27.1.5)
 	KeepsEntries  = Version{28, 3, 1} // a cluster whose start failed stays in manticore.json (PreserveFailedCluster)
 	TakesClosed   = Version{28, 4, 4} // a start takes the answer of a closed peer for a list of nodes (measured)
+	StaysClosed   = Version{30, 0, 0} // it no longer does (searchdreplication.cpp ReplicationCluster_t::Connect)
+	refusesEmpty  = Version{31, 0, 0} // an empty manticore.json ends the start (searchdconfig.cpp ConfigRead)
+	HasFilesSeqno = Version{32, 0, 0} // files_seqno replaces cluster_epoch, and bulk imports are replicated
+	StartsAlone   = Version{32, 0, 2} // bootstrap flags ask no peer (searchdreplication.cpp PrepareClusterStartupMode)
+	KeepsUser     = Version{32, 0, 3} // a bootstrap keeps the replication user (likewise)
+	ReplacesRAM   = Version{32, 2, 3} // an SST removes the files that the donor lacks (cluster_index_add_local.cpp RotateLocalOnlyFiles)
 )
 
 func (s server) String() string {
@@ -53,12 +60,16 @@ type format struct {
 	since Version
 }
 
-var formats = []format{{manticore.LogVersion, Version{27, 1, 1}}, {15, Version{7, 0, 0}}, {14, Version{6, 2, 0}}, {12, Version{5, 0, 0}}}
+var formats = []format{{17, Version{29, 16, 0}}, {16, Version{27, 1, 1}}, {15, Version{7, 0, 0}}, {14, Version{6, 2, 0}}, {12, Version{5, 0, 0}}}
 
 // BinlogVersion is the format of the server's transaction log.
 func (s server) BinlogVersion() uint32 {
 	return lists.First(formats, func(f format) bool { return s.Version.AtLeast(f.since) }).log
 }
+
+// ListVersion is the version for a binlog.meta of the server. searchd exits on one that is newer than itself, and takes an older one
+// that lists no transactions (src/binlog.cpp LoadMeta, PreflightReplayVersion). So that of 27.1.1 stands in for an unknown one.
+func (s server) ListVersion() uint32 { return cmp.Or(s.BinlogVersion(), 16) }
 
 // release returns the one that the server's log names.
 func (h *Host) release() analyze.Release {
@@ -91,6 +102,9 @@ func (h *Host) findServer() server {
 	if h.Meta != nil && h.Meta.Damage == nil {
 		atLeast(logSince(h.Meta.Version), fmt.Sprintf("binlog.meta has version %d", h.Meta.Version))
 	}
+	if h.Meta != nil && h.Meta.Version > manticore.LogVersion && isNewer(h.Meta.Damage) {
+		atLeast(ReplacesRAM, "its binlogs are newer than those of 32.2")
+	}
 	if h.Memory != nil {
 		atLeast(Version{9, 5, 0}, "it keeps positions in shared memory")
 	}
@@ -98,6 +112,9 @@ func (h *Host) findServer() server {
 		for _, c := range h.Salvage.Clusters {
 			if c.Epoch > 0 {
 				atLeast(Version{24, 0, 0}, "manticore.json has cluster_epoch")
+			}
+			if c.FilesSeqno > 0 {
+				atLeast(HasFilesSeqno, "manticore.json has files_seqno")
 			}
 			if c.SelfBootstrap {
 				atLeast(Version{28, 3, 1}, "manticore.json has self_bootstrap_on_startup")

@@ -43,6 +43,9 @@ func (h *Host) Start(p *Part) analyze.Start {
 		s.Outcome = analyze.Discards
 	}
 	s.Error = h.ClusterStart(p, h.Server.Version)
+	if h.Config != nil && h.Config.Empty && !h.Server.Exact {
+		s.Others = append(s.Others, analyze.OtherStart{Server: "searchd 31.0.0 or newer", Outcome: analyze.Refuses, Error: h.registryError() + " file is empty"})
+	}
 	if !h.Server.Exact && !h.Server.Version.AtLeast(ChecksPeers) {
 		if other := h.ClusterStart(p, ChecksPeers); other != s.Error {
 			s.Others = append(s.Others, analyze.OtherStart{Server: "searchd 27.0.0 or newer", Outcome: s.Outcome, Error: other})

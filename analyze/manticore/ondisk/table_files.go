@@ -79,7 +79,7 @@ func (h *Host) loadChunks(t *Table) string {
 		}
 	}
 	ram := t.Base + ".ram"
-	isUnloadable := t.RAM == 0 || h.Refusal(path.Base(t.Base)) != ""
+	isUnloadable := t.RAM == 0 || h.Refusal(t.Name) != ""
 	if chunk := h.Files.At(ram).RAMChunk; t.HasChunks() && chunk != nil && chunk.Damage != nil && isUnloadable {
 		defect := TableDefect{ram, "its RAM chunk is " + prose.Either(t.RAM == 0, "empty", "damaged")}
 		t.DeadChunks = append(t.DeadChunks, deadChunk{defect, ramChunkNumber})
@@ -264,6 +264,13 @@ func (t *Table) IsTooOld() bool { return t.Meta.Binary }
 func TooOld(tables []string) string {
 	return fmt.Sprintf("table %s is too old to be checked (a format before Manticore 5.0)", tables[0])
 }
+
+// MayHaveImported reports whether a table is of a release that has bulk imports, or of one shortly before it.
+func (t *Table) MayHaveImported() bool {
+	return !t.Meta.Percolate && t.Meta.Version >= importingVersion
+}
+
+const importingVersion = 25
 
 // IsUnlogged reports whether a table has binlog='0'.
 func (t *Table) IsUnlogged() bool { return t.Meta.HasTID && t.Meta.TID < 0 }

@@ -50,6 +50,7 @@ type logOrigin struct {
 	isSavedSinceStart bool // the .meta was written or received after the last start
 	mayFollowMerge    bool // the table has disk chunks, and its .meta was written with one or since the last start
 	mayBeRecounted    bool // see hasBlankRAM
+	mayHaveImported   bool // see dropBeforeImport
 }
 
 // isOwn reports whether the skipped transactions all follow the table's last flush, ALTER, TRUNCATE and transfer.
@@ -61,7 +62,7 @@ func (h *Host) logOrigin(name string) logOrigin {
 	t := h.Tables[name]
 	o := logOrigin{isOrdered: true, isStandalone: len(h.Parts)+len(h.Orphans) == 0}
 	o.isSavedSinceStart = h.LastReplay != nil && h.LastReplay[name].last < t.Meta.TID
-	o.mayBeRecounted = h.hasBlankRAM(t)
+	o.mayBeRecounted, o.mayHaveImported = h.hasBlankRAM(t), t.MayHaveImported()
 
 	for i, l := range t.Logs {
 		o.isOrdered = o.isOrdered && l.Repeated == 0 && (i == 0 || l.First > t.Logs[i-1].Last)
@@ -125,7 +126,12 @@ func (h *Host) uncountedRewind(name string) *Rewind {
 		}
 		next = l.Last + 1
 	}
-	if int64(next) <= t.Meta.TID {
+	if t.MayHaveImported() && (t.RAM < 0 || h.hasBlankRAM(t)) { // see dropBeforeImport
+		for digests := h.Digests(name); first < next && digests[first].Size > 0 && !digests[first].Data; {
+			first++
+		}
+	}
+	if int64(next) <= t.Meta.TID || int64(first) > t.Meta.TID {
 		return nil
 	}
 	return &Rewind{First: int64(first), Last: t.Meta.TID}

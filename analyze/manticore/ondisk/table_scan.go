@@ -166,7 +166,7 @@ func (s *simulation) rowVisitor(isRAM bool) manticore.DocumentVisitor {
 			return
 		case isAlive:
 			rows.alive++
-			rows.isInRAM = rows.isInRAM || isRAM
+			rows.isInRAM, rows.isOnDisk = rows.isInRAM || isRAM, rows.isOnDisk || !isRAM
 		default:
 			rows.hasDead = true
 		}

@@ -28,7 +28,8 @@ func (h *Host) Testify(cluster string) (t audit.Testimony) {
 	for name := range h.Sizes {
 		t.WasRecovered = t.WasRecovered || strings.Contains(name, analyze.Aside)
 	}
-	t.Epoch = uint64(max(p.Entry.Epoch, 0))
+	t.Epoch, t.FilesSeqno = uint64(max(p.Entry.Epoch, 0)), uint64(max(p.Entry.FilesSeqno, 0))
+	t.HasDropped, t.IsErased = t.FilesSeqno > 0 && p.HasCachedDrop(), p.IsErased()
 	for _, name := range slices.Sorted(slices.Values(p.Stored)) {
 		if table := h.Tables[name]; table != nil && table.Known {
 			t.Tables = append(t.Tables, audit.Table{Table: name, Commits: uint64(max(table.Whole, 0))})

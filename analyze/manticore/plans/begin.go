@@ -215,8 +215,10 @@ func Never(g *state.Group, w *state.Member) []analyze.Command {
 	if !checks.OrderMatters(g) {
 		return []analyze.Command{}
 	}
-	why := "the node could bootstrap itself with a new cluster UUID"
-	if last, lacks := checks.Behind(g); last != nil {
+	finding, why := "LWM046", "the node could bootstrap itself with a new cluster UUID"
+	if last, lacks := checks.Behind(g); checks.OnlyErases(g) {
+		finding, why = "LWM064", "the cluster would stay down, and the node could erase its position"
+	} else if last != nil {
 		why = fmt.Sprintf("the node could bootstrap itself, and cluster %q would lose up to %s", g.Name, prose.Count(lacks, "transaction"))
 	}
 	within := ""
@@ -225,9 +227,9 @@ func Never(g *state.Group, w *state.Member) []analyze.Command {
 	}
 	others := lists.Where(checks.Asking(g), func(m *state.Member) bool { return m != w })
 	hosts := lists.Map(others, func(m *state.Member) *recovery.Host { return m.Host.OnHost() })
-	forbidden := recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why + " (LWM046)"}))
+	forbidden := recovery.Commands(do.OnEach(hosts, do.Start{Within: within, Why: why + " (" + finding + ")"}))
 	for i := range forbidden {
-		forbidden[i].Finding = "LWM046"
+		forbidden[i].Finding = finding
 	}
 	return forbidden
 }

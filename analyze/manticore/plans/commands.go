@@ -34,8 +34,9 @@ func (r *procedure) commands() {
 	edits, placement := r.fileChanges()
 	r.draft.Guards = r.unchanged
 	r.draft.Joiners = r.lateJoiners()
+	onlyErases := r.groups[0].NewestServer().AtLeast(ondisk.StaysClosed)
 	stop := do.OnEach(r.hosts, do.Disable{Why: "finish this step on each of these nodes first. " +
-		"Otherwise a rebooted node could bootstrap its own cluster"})
+		"Otherwise a rebooted node could " + prose.Either(onlyErases, "erase its position", "bootstrap its own cluster")})
 	start := r.starts(true)
 	r.draft.Actions = slices.Concat(stop, edits, start)
 	r.draft.Placement = slices.Concat(stop, placement, start)
@@ -238,6 +239,9 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 				if !keepsUserAtBootstrap(w) {
 					out = append(out, restoreUser(g, w, on)...)
 				}
+				if len(r.joining(g)) > 0 {
+					out = append(out, d.checkServedTables(g, on)...)
+				}
 			}
 		}
 	}
@@ -271,8 +275,9 @@ func (r *procedure) starts(disabled bool) (out []recovery.Action) {
 }
 
 // unansweredJoin has the errors of a start that no peer has answered in time (manticoresearch src/replication/cluster_get_nodes.cpp
-// CheckRemotesVersions, GetNodeListFromRemotes). The node still has a valid replication user then. After "auth failed" it may have none.
-const unansweredJoin = "failed to fetch donor user|no nodes available"
+// CheckRemotesVersions, GetNodeListFromRemotes; cluster_check_node.cpp CheckRemotesReachThisNode). The node still has a valid
+// replication user then. After "auth failed" it may have none.
+const unansweredJoin = "failed to fetch donor user|no nodes available|no node answered the check"
 
 // join waits until a node that was started is in the clusters that others began. A
 // node asks them once, at its start, and stays closed if nobody answers within a

@@ -57,7 +57,7 @@ func (d *directory) make() string {
 		return why
 	}
 	d.repairTables()
-	if !d.dropLogs() {
+	if !d.dropLogs() && !h.HasUnreadLogs {
 		d.logs()
 	}
 	for _, g := range d.groups {
@@ -351,7 +351,7 @@ func (d *directory) state(g *state.Group, m *state.Member) {
 		}
 		return
 	}
-	if d.baseRuns {
+	if d.baseRuns || m.IsErased() { // the provider takes such a node for new
 		return
 	}
 	name := m.StatePath()
@@ -432,8 +432,7 @@ func (d *directory) logs() {
 	h := d.host
 	var numbers []uint64
 	changed := h.Meta != nil && h.Meta.Damage != nil && !h.HasNewerLogs()
-	// searchd exits on a binlog.meta that is newer than itself (src/binlog.cpp Binlog_c::LoadMeta).
-	version := cmp.Or(h.Server.BinlogVersion(), manticore.LogVersion)
+	version := h.Server.ListVersion()
 	digits := 4
 	for _, l := range h.Logs {
 		gains := !l.Listed && l.Transactions > 0 && h.Gains(l)

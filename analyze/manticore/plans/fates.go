@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/manticore/checks"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
+	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -114,7 +115,14 @@ func exceedsTIDs(g *state.Group, m, base *state.Member) bool {
 	for _, l := range tableLosses(g, m, base) {
 		byTID += l.Entries
 	}
-	return uint64(m.Applied(own.First, own.Last)) > byTID
+	return uint64(m.Applied(own.First, own.Last)) > byTID || g.MayHaveOwnFiles(m, base)
+}
+
+// hasEarlierTwin reports whether the loss of an earlier member counts the last command with table files that m has applied.
+func hasEarlierTwin(g *state.Group, m, base *state.Member) bool {
+	return slices.ContainsFunc(g.Members[:slices.Index(g.Members, m)], func(o *state.Member) bool {
+		return o != base && o.Counts && o.Revision() == m.Revision() && g.Relate(o, m).OK
+	})
 }
 
 // tableLosses returns the transactions in the tables of m that base lacks.
@@ -122,6 +130,10 @@ func tableLosses(g *state.Group, m, base *state.Member) (losses []analyze.Loss) 
 	r := g.Relate(base, m)
 	if m.Counts && r.OK && r.Order >= 0 {
 		return nil
+	}
+	if !r.Foreign && g.MayHaveOwnFiles(m, base) {
+		text := fmt.Sprintf("the bulk import or ALTER CLUSTER of %s", prose.Seqno(m.Entry.FilesSeqno))
+		losses = append(losses, analyze.Loss{Node: m.NodeName(), Entries: 1, Text: text, Uncounted: uint64(rank.Int(hasEarlierTwin(g, m, base)))})
 	}
 	for _, name := range state.Union(m.Tables, base.Tables) {
 		t := m.Host.Tables[name]

@@ -16,7 +16,8 @@ type (
 		Nodes   []string          `json:"nodes"`
 		Options map[string]string `json:"options,omitempty"`
 		Tables  []string          `json:"indexes,omitempty"`
-		Epoch   int64             `json:"cluster_epoch"`
+		Epoch   int64             `json:"cluster_epoch,omitempty"`
+		Files   int64             `json:"files_seqno,omitempty"`
 		Path    string            `json:"path,omitempty"`
 		User    string            `json:"user,omitempty"`
 	}
@@ -57,7 +58,7 @@ func encodeRegistry(config *manticore.Config) (text string, ok bool) {
 	for _, c := range config.Clusters {
 		isJoined := len(c.Nodes) > 0 && !c.SelfBootstrap && c.Skipped == ""
 		hasSecret := slices.ContainsFunc(c.Options, func(o manticore.Option) bool { return o.Value == "" })
-		hasOlderFormat := c.Epoch == 0 || c.NodesJoined
+		hasOlderFormat := c.Revision().IsZero() || c.NodesJoined
 		if !isJoined || hasSecret || hasOlderFormat {
 			return "", false
 		}
@@ -66,7 +67,7 @@ func encodeRegistry(config *manticore.Config) (text string, ok bool) {
 		for _, o := range c.Options {
 			options[o.Name] = o.Value
 		}
-		clusters[c.Name] = clusterEntry{c.Nodes, options, c.Tables, c.Epoch, c.Path, c.User}
+		clusters[c.Name] = clusterEntry{c.Nodes, options, c.Tables, c.Epoch, c.FilesSeqno, c.Path, c.User}
 	}
 
 	encoded, err := json.Marshal(map[string]any{"clusters": clusters, "indexes": tables})

@@ -358,6 +358,8 @@ func sharedHistory(g *state.Group, m, base *state.Member) analyze.Premise {
 		return claim.Standing(fmt.Sprintf("%s continued the history that %s left while other members were running", base.NodeName(), m.NodeName()))
 	case g.Descends(m, base), g.Descends(base, m), g.HaveCommonParent(m, base):
 		return claim.Standing(fmt.Sprintf("no third history took writes between those of %s and %s", m.NodeName(), base.NodeName()))
+	case m.IsErased() && m.HasTablesOf(base):
+		return claim.Standing(fmt.Sprintf("the tables of %s and %s, which have equal counts and sizes, have the same documents", m.NodeName(), base.NodeName()))
 	case m.Zeroed():
 		return claim.Standing(m.NodeName() + " has served no client since its state was marked as unsafe")
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // rebuildRegistry writes a manticore.json that lists the loadable tables (src/searchdconfig.cpp IndexDesc_t::Save).
@@ -23,8 +24,12 @@ import (
 func (d *directory) rebuildRegistry() {
 	h := d.host
 	entries := map[string]tableEntry{}
-	for _, name := range h.TablesWhere(h.TableDirs, func(t *ondisk.Table) bool { return t.Refused == "" || t.HasChunks() }) {
-		entries[name] = tableEntry{prose.Either(h.Tables[name].Meta.Percolate, "percolate", "rt"), name}
+	isListed := func(t *ondisk.Table) bool {
+		return slices.Contains(h.TableDirs, path.Base(t.Base)) && !t.IsNameless && (t.Refused == "" || t.HasChunks())
+	}
+	for _, name := range h.TablesWhere(h.TableNames(), isListed) {
+		t := h.Tables[name]
+		entries[name] = tableEntry{prose.Either(t.Meta.Percolate, "percolate", "rt"), path.Base(t.Base)}
 	}
 	text, _ := json.Marshal(map[string]map[string]tableEntry{"clusters": {}, "indexes": entries}) // strings always have a text
 	d.add(analyze.Step{Op: analyze.Write, File: path.Join(h.Data, "manticore.json"), Because: "lists the table directories", Parts: []analyze.Part{{Data: text}}})
@@ -80,7 +85,7 @@ func recreateCluster(g *state.Group, base *state.Member) []recovery.Action {
 		t := base.Host.Tables[name]
 		return t != nil && (t.Refused == "" || t.CanDropChunks())
 	})
-	tables = lists.Map(tables, func(name string) string { return prose.Either(identifier.MatchString(name), name, "TABLE") })
+	tables = lists.Map(tables, func(name string) string { return prose.Either(manticore.IsIdentifier(name), name, "TABLE") })
 	create := fmt.Sprintf("Create the cluster under the name that its clients use, with the tables that were replicated: "+
 		`"CREATE CLUSTER %s; ALTER CLUSTER %[1]s ADD %s"`, name, strings.Join(tables, ", "))
 	join := fmt.Sprintf("Stop searchd. Move all files out of its data and binlog directories, and keep them: they may include local tables. "+

@@ -29,13 +29,19 @@ func (d *directory) needsReset(g *state.Group, m *state.Member) bool {
 		return false
 	}
 	switch {
+	case m.IsLeftToQuorum(): // nothing shows that its tables reach its position
+		return true
 	case m.Problems.Has(state.IncompleteTable), base.Problems.Has(state.IncompleteTable): // equal seqnos do not mean equal documents
 		return true
 	case len(m.UncertainTables()) > 0, len(base.UncertainTables()) > 0: // nor here (measured with 29.2.2: hidden UPDATEs)
 		return true
 	case len(m.Host.StaleLogs(m.Tables)) > 0: // a start may have replayed them, which moves no seqno
 		return true
+	case hasLogOfReplacedTable(m, base):
+		return true
 	case checks.HasHiddenTransactions(m): // a transfer is safer than a replay from a lower TID
+		return true
+	case mayBorrowFilesSeqno(g, m, base): // it would pass the test that forces an SST after a missed bulk import
 		return true
 	case m.DiedAlone() && !ondisk.SameView(m.Part, base.Part), d.mayKeepStaleRAM(g, m):
 		return true
@@ -54,6 +60,24 @@ func (d *directory) needsReset(g *state.Group, m *state.Member) bool {
 	start, _, isWritten := g.Seqno(base)
 	misleads := own > start || own == start && g.Relate(m, base).Order != 0
 	return isProven && isWritten && misleads
+}
+
+// hasLogOfReplacedTable reports whether a member has a binlog of a table that the base has created again, with a lower TID.
+// That file would outlast the SST, and the next start would replay it onto the new table (measured with 32.2.41).
+func hasLogOfReplacedTable(m, base *state.Member) bool {
+	if m.Entry == nil || base.Entry == nil || m.Revision() == base.Revision() {
+		return false
+	}
+	return slices.ContainsFunc(m.Tables, func(name string) bool {
+		t := m.Host.Tables[name]
+		tid, ok := base.TID(name)
+		return ok && t != nil && slices.ContainsFunc(t.Logs, func(l ondisk.TableLog) bool { return int64(l.Last) > tid })
+	})
+}
+
+// mayBorrowFilesSeqno reports whether one of two members that differ gets the manticore.json of a peer.
+func mayBorrowFilesSeqno(g *state.Group, m, base *state.Member) bool {
+	return (m.Host.Broken() || base.Host.Broken()) && g.NewestServer().AtLeast(ondisk.HasFilesSeqno) && g.Relate(m, base).Order != 0
 }
 
 // mayOverstatePosition reports whether a joiner has recorded a position that its tables may not reach. An IST would skip the
@@ -81,6 +105,10 @@ func mayLackLastCommits(m *state.Member) bool {
 // donor has, and a donor has no RAM chunk after a TRUNCATE or a flush to a disk chunk. The joiner then loads its own
 // (src/replication/cluster_index_add_local.cpp AddReceivedIndex; measured with 29.2.2).
 func (d *directory) mayKeepStaleRAM(g *state.Group, m *state.Member) bool {
+	if m.Host.Server.Version.AtLeast(ondisk.ReplacesRAM) {
+		return false
+	}
+
 	base := d.begin[g]
 	own, _, hasOwn := g.Seqno(m)
 	start, _, hasStart := g.Seqno(base)
@@ -117,7 +145,7 @@ func (d *directory) needsBackup(g *state.Group, m *state.Member) bool {
 	switch {
 	case m == nil, base == nil, m == base, m.Member == "no":
 		return false
-	case m.UUID != base.UUID && m.Counts: // no file names the tables on which a history began
+	case m.UUID != base.UUID && m.Counts, m.IsLeftToQuorum(): // no file names the tables on which a history began, or none was read
 		return true
 	case CompareWithBase(g, m, base).IsProven() && !base.Problems.Has(state.IncompleteTable):
 		return false
@@ -161,6 +189,12 @@ func (d *directory) remainingLogs(t *ondisk.Table) (files []string) {
 	if d.host.Node.Observed.Running { // its stop saves the table, and deletes them
 		return nil
 	}
+	if d.host.HasUnreadLogs {
+		unread := lists.Where(d.host.Logs, func(l *ondisk.LogFile) bool {
+			return !slices.ContainsFunc(d.dropped, func(a recovery.Action) bool { return a.Path == l.Path })
+		})
+		return lists.Map(unread, func(l *ondisk.LogFile) string { return l.Path })
+	}
 	for _, l := range t.Logs {
 		isUntouched := slices.ContainsFunc(d.steps, func(s analyze.Step) bool { return s.File == l.File.Path && s.Op == analyze.Copy })
 		if isUntouched && int64(l.Last) > t.Meta.TID {
@@ -198,6 +232,9 @@ func (d *directory) dropLogs() bool {
 	isNeeded := slices.ContainsFunc(logs, func(l *ondisk.LogFile) bool {
 		return slices.ContainsFunc(l.Tables, func(t manticore.LogTable) bool { return t.Transactions > 0 && !slices.Contains(discarded, t.Name) })
 	})
+	if h.HasUnreadLogs { // they may have records of any table
+		isNeeded = slices.ContainsFunc(h.TableNames(), func(name string) bool { return !slices.Contains(discarded, name) })
+	}
 	switch isInData := h.BinlogDir == h.Data || ondisk.Below(h.BinlogDir, h.Data); {
 	case len(logs) > 0 && h.Meta != nil && len(d.removableLogs()) == len(logs):
 	case len(discarded) == 0, len(logs) == 0, isNeeded, !isInData:
@@ -225,8 +262,10 @@ func (d *directory) removableLogs() []*ondisk.LogFile {
 // Its cache would keep the discarded write sets, which look like a fork once the seqnos are used again.
 func (d *directory) reset(g *state.Group, m *state.Member) {
 	s := galera.SavedState{Version: galera.StateVersion, Seqno: -1}
-	d.add(analyze.Step{Op: analyze.Write, File: m.StatePath(), Because: "no position, so that it joins by SST", Parts: []analyze.Part{{Data: s.Encode()}}})
-	if provider.IsEditable(m.State) {
+	if !m.IsErased() {
+		d.add(analyze.Step{Op: analyze.Write, File: m.StatePath(), Because: "no position, so that it joins by SST", Parts: []analyze.Part{{Data: s.Encode()}}})
+	}
+	if provider.IsEditable(m.State) && !m.IsErased() {
 		edit := do.Edit{Guards: stateGuards(m), Why: "reset the position, so that the node gets a full copy"}.On(nil)
 		if isTestedAfterStop(g, m) {
 			edit.Guards = []recovery.Guard{recovery.HasValue("", "seqno", "0")}

@@ -16,6 +16,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // repairTables rewrites the .meta of each table that has dead chunks or hidden transactions.
@@ -135,7 +136,9 @@ func (d *directory) keepDamagedTables(on *recovery.Host) (out []recovery.Action)
 				files = append(files, t.ChunkBase(chunk.Number)+extension)
 			}
 		}
-		if !t.CanDropChunks() {
+		if t.IsNameless { // its records have the name that is lost
+			files = append(files, lists.Map(h.Logs, func(l *ondisk.LogFile) string { return l.Path })...)
+		} else if !t.CanDropChunks() {
 			files = append(files, lists.Map(t.Logs, func(l ondisk.TableLog) string { return l.File.Path })...)
 		}
 	}
@@ -209,6 +212,21 @@ func documentLoss(node string, tables []string) []analyze.Loss {
 	return []analyze.Loss{{Node: node, Text: strings.Join(tables, "; "), Brief: brief, Unextractable: true}}
 }
 
+// checkServedTables makes sure that the base of a cluster has all tables before it becomes a donor. A start takes a table that it
+// cannot load out of the cluster, and is Primary without it (src/searchdreplication.cpp AssignClusterToIndex).
+func (d *directory) checkServedTables(g *state.Group, on *recovery.Host) []recovery.Action {
+	p := lists.First(d.result.Parts, func(p *ondisk.Part) bool { return p.Name == g.Name })
+	if p == nil || len(p.Entry.Tables) == 0 {
+		return nil
+	}
+
+	lost := lists.Where(p.Stored, func(name string) bool { t := d.result.Tables[name]; return t == nil || t.Refused != "" })
+	count := fmt.Sprint(len(p.Entry.Tables) - len(lost))
+	query := recovery.SQL("SHOW STATUS LIKE %s", "cluster_"+g.Name+"_indexes_count")
+	why := "check that it serves all tables. Unless this command prints " + count + ", start no other node, and collect again"
+	return []recovery.Action{do.Check{SQL: query, Expect: recovery.Said{Query: query, Value: count}, Why: why}.On(on)}
+}
+
 // askToKill is for a server that has skipped transactions at its start. Its binlog has them until it flushes the table.
 func askToKill(h *ondisk.Host) (plan.Draft, bool) {
 	tables := h.TablesToRewind()
@@ -257,7 +275,7 @@ func askToAddTable(g *state.Group) (plan.Draft, bool) {
 				}
 				return isLocal && g.IsInStep(m, founder) && !slices.ContainsFunc(g.Members, hasMore)
 			})
-			if holder == nil || founder.Host.Refusal(name) == "" || !identifier.MatchString(g.Name) || !identifier.MatchString(name) {
+			if holder == nil || founder.Host.Refusal(name) == "" || !identifier.MatchString(g.Name) || !manticore.IsIdentifier(name) {
 				continue
 			}
 			title := fmt.Sprintf("Table %s left the cluster, because %s could not load it. %s still serves it as a local table. "+

@@ -6,6 +6,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
 	"github.com/lastwrite/lastwrite/analyze/steps/step"
@@ -35,9 +36,11 @@ func replicationUser(g *state.Group, base *state.Member) string {
 	return named.Entry.User
 }
 
-// keepsUserAtBootstrap reports whether the member was left alone, so that its start bootstraps without looking for a peer.
+// keepsUserAtBootstrap reports whether the member was left alone, so that its start bootstraps without looking for a peer,
+// or is of a release that keeps the user.
 func keepsUserAtBootstrap(m *state.Member) bool {
-	return m.Entry != nil && m.SelfBootstraps(m.Host.Server.Version)
+	version := m.Host.Server.Version
+	return m.Entry != nil && (m.SelfBootstraps(version) || m.Entry.User != "" && version.AtLeast(ondisk.KeepsUser))
 }
 
 // mayRunWithoutUser reports whether a running member was bootstrapped by a recovery that has not finished.

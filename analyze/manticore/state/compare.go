@@ -81,6 +81,11 @@ func (c *comparison) compare(a, b *Member) relation {
 	if epochs {
 		note(cmp.Compare(a.Entry.Epoch, b.Entry.Epoch), "cluster_epoch %d versus %d", a.Entry.Epoch, b.Entry.Epoch)
 	}
+	if haveOtherFiles(a, b) {
+		order := orderByFiles(a, b)
+		epochs, unknown = true, order == 0
+		note(order, "files_seqno %d versus %d", a.Entry.FilesSeqno, b.Entry.FilesSeqno)
+	}
 	if order := orderWithoutEpoch(a, b); order != 0 {
 		epochs = true
 		note(order, "an ALTER CLUSTER ran in between")

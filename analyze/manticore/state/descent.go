@@ -68,6 +68,11 @@ func allSavedTables(m, old *Member, passes func(t, ofOld *ondisk.Table) bool) bo
 	})
 }
 
+// HasTablesOf reports whether a member without a state has saved the same tables as one that was stopped cleanly, and no more.
+func (m *Member) HasTablesOf(o *Member) bool {
+	return m.Revision() == o.Revision() && SameTIDs(m, o) && allSavedTables(m, o, isSavedAlike)
+}
+
 // isSavedAlike compares sizes too, because two histories can reach the same TID.
 func isSavedAlike(a, b *ondisk.Table) bool {
 	return a.Meta.TID == b.Meta.TID && a.Meta.Documents == b.Meta.Documents && a.Meta.Bytes == b.Meta.Bytes && a.RAM == b.RAM
@@ -113,8 +118,11 @@ func (r *Roster) Descends(m, old *Member) bool {
 // beganAfterAlter reports whether the history of m began on tables from after an ALTER CLUSTER that old has missed. That may have replaced
 // a table, so TIDs do not order them. A node that was the last of its history has missed nothing, and a written history may have its own ALTER.
 func (r *Roster) beganAfterAlter(m, old *Member) bool {
-	hasLaterEpoch := m.Entry != nil && old.Entry != nil && old.Entry.Epoch > 0 && m.Entry.Epoch > old.Entry.Epoch
-	return hasLaterEpoch && !old.LedAlone() && r.IsUnwritten(m) && r.Descends(m, old)
+	own, earlier := m.Revision(), old.Revision()
+	hasLaterEpoch := earlier.Epoch > 0 && own.Epoch > earlier.Epoch
+	hasLaterFiles := haveOtherFiles(m, old) && own.FilesSeqno > max(earlier.FilesSeqno, old.reached()) && (old.hasInheritedFiles() || old.hasFirstTables())
+	hasLaterTables := hasLaterEpoch || hasLaterFiles
+	return hasLaterTables && !old.LedAlone() && r.IsUnwritten(m) && r.Descends(m, old)
 }
 
 // HaveCommonParent reports whether two histories began on tables of a third, as when hosts boot together.
@@ -169,7 +177,7 @@ func (k *Ranking) InheritedSeqno(m, old *Member) (seqno int64, ok bool) {
 	// Each further transaction was a write set, unless an ALTER CLUSTER has replaced the table.
 	written, isKnown := k.since(m)
 	sum, _ := m.Sum()
-	if isKnown && hasSum && k.Descends(m, old) && m.Entry.Epoch == old.Entry.Epoch {
+	if isKnown && hasSum && k.Descends(m, old) && m.Revision() == old.Revision() {
 		seqno += max(0, sum-written-oldSum)
 	}
 	return seqno, ok

@@ -68,7 +68,9 @@ func (g *Group) facts(m *Member) *ondisk.Facts {
 	f := &ondisk.Facts{Cluster: g.Name, CleanStop: m.Clean(), Server: h.Server.String(), Difference: map[string]int64{}}
 	if h.Salvage != nil {
 		for _, c := range h.Salvage.Clusters {
-			f.Clusters = append(f.Clusters, ondisk.ClusterFacts{Name: c.Name, Path: c.Path, Nodes: c.Nodes, Indexes: c.Tables, Epoch: c.Epoch, SelfBootstrap: c.SelfBootstrap})
+			f.Clusters = append(f.Clusters, ondisk.ClusterFacts{
+				Name: c.Name, Path: c.Path, Nodes: c.Nodes, Indexes: c.Tables, Epoch: c.Epoch, FilesSeqno: c.FilesSeqno, SelfBootstrap: c.SelfBootstrap,
+			})
 		}
 	}
 	if s := m.State; s != nil {

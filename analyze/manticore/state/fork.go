@@ -54,6 +54,9 @@ func (c *comparison) IsPrefix(m, o *Member) bool {
 	if last, ok := m.LastSeqno(); ok && c.overlap(m, o).shared > 0 && m.Applied(c.overlap(m, o).shared+1, last) == 0 {
 		return true
 	}
+	if haveOtherFiles(m, o) && (m.UUID != o.UUID || orderByFiles(m, o) >= 0) && m.mayEndWithFiles() { // no binlog has that command
+		return false
+	}
 	return !slices.ContainsFunc(m.Tables, func(name string) bool {
 		logs := CompareLogs(m.Host, o.Host, name)
 		return logs.At != 0 || int64(logs.Last) < m.Host.Held(name)
@@ -227,7 +230,7 @@ func (k *Ranking) IsForkLocated(m, o *Member) bool {
 // IsParentOf reports whether the history of child began on an earlier state of the tables of parent, and both still have those tables.
 func (k *Ranking) IsParentOf(parent, child *Member) bool {
 	return k.Descends(child, parent) && !k.Relate(parent, child).Foreign &&
-		parent.Entry.Epoch == child.Entry.Epoch && slices.Equal(Union(parent.Tables, nil), Union(child.Tables, nil))
+		parent.Revision() == child.Revision() && slices.Equal(Union(parent.Tables, nil), Union(child.Tables, nil))
 }
 
 // IsLeadCounted reports whether the sums of the TIDs give the number of transactions that a younger history did not inherit.

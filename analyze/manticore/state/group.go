@@ -213,6 +213,9 @@ func Members(parts []*ondisk.Part, chosen string) []*Member {
 	standings := map[*ondisk.Part]Standing{}
 	for _, p := range parts {
 		standings[p] = standing(p, named)
+		if isLeftToQuorum(p, parts) && standings[p].Counts {
+			standings[p] = Standing{Member: "yes", Why: "its binlogs have a newer format"}
+		}
 		if p.Host.Name == chosen && p.Entry != nil {
 			standings[p] = Standing{Member: "yes", Counts: true}
 		}

@@ -102,6 +102,8 @@ func (c *comparison) WhyUndecided(a, b *Member) string {
 		return fmt.Sprintf("%s and %s may have diverged: the cluster was split, and their caches and binlogs do not overlap", a.NodeName(), b.NodeName())
 	case a.UUID != b.UUID && len(r.Why) > 0:
 		return fmt.Sprintf("%s and %s have a common past, but different state UUIDs: %s", a.NodeName(), b.NodeName(), r.Why[len(r.Why)-1])
+	case haveOtherFiles(a, b):
+		return fmt.Sprintf("one of %s and %s has missed an ALTER CLUSTER or a bulk import, and no seqno shows which", a.NodeName(), b.NodeName())
 	case r.Truncate != "":
 		return fmt.Sprintf("%s and %s have the same TIDs, but table %s was truncated on one of them, and it is unknown "+
 			"which is newer", a.NodeName(), b.NodeName(), r.Truncate)

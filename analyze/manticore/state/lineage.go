@@ -106,6 +106,7 @@ func (r *Roster) continues(m, parent *Member) bool {
 	if !isRestarted || m.Entry == nil || !r.isOfParentHistory(parent) {
 		return false
 	}
+	// files_seqno also changes with a bulk import, which is a write like any other.
 	return m.Entry.Epoch == parent.Entry.Epoch || r.beganAfterAlter(m, parent)
 }
 
@@ -155,7 +156,7 @@ func (m *Member) added(seqno int64) bool {
 		return false
 	}
 	first, ok := c.Index.Find(1)
-	return ok && c.First == 1 && first.TOI()
+	return ok && c.First == 1 && c.IsAlter(first)
 }
 
 // Young reports whether the member's history has fewer write sets than its
@@ -203,7 +204,7 @@ func (c *comparison) step(a, b *Member) relation {
 // both histories went on counting.
 func (c *comparison) directly(a, b *Member) relation {
 	if order := rank.Int(c.beganAfterAlter(a, b)) - rank.Int(c.beganAfterAlter(b, a)); order != 0 {
-		return relation{Order: order, OK: true, Why: []string{fmt.Sprintf("cluster_epoch %d versus %d", a.Entry.Epoch, b.Entry.Epoch)}}
+		return relation{Order: order, OK: true, Why: []string{fmt.Sprintf("%s versus %d", a.Revision(), cmp.Or(b.Entry.FilesSeqno, b.Entry.Epoch))}}
 	}
 
 	r := relation{}
@@ -256,6 +257,12 @@ func (c *comparison) directly(a, b *Member) relation {
 		holdsB, holdsA = false, holdsA && (sumA <= sumB-newB || b.logsOnlyOwnTables())
 	}
 
+	// A bulk import raises no TID. Only a later transaction shows that the other history began after it.
+	if haveOtherFiles(a, b) {
+		holdsA = holdsA && (!a.mayEndWithFiles() || okB && sumA < sumB-newB)
+		holdsB = holdsB && (!b.mayEndWithFiles() || okA && sumB < sumA-newA)
+		r.Why = append(r.Why, fmt.Sprintf("files_seqno %d versus %d", a.Entry.FilesSeqno, b.Entry.FilesSeqno))
+	}
 	r.OK, r.Diverged = holdsA || holdsB, !holdsA && !holdsB
 	if r.Diverged && len(r.Why) == 0 {
 		r.Why = []string{"their TIDs are equal, but were reached under different state UUIDs"}
@@ -286,7 +293,7 @@ func (m *Member) logsOnlyOwnTables() bool {
 // droppedBy returns the member's tables that left the cluster of o without an ALTER CLUSTER, because its first node could
 // not load them. A table whose local copy on o has more transactions is not among them.
 func (m *Member) droppedBy(o *Member) []string {
-	if m.Entry == nil || o.Entry == nil || m.Entry.Epoch == 0 || m.Entry.Epoch != o.Entry.Epoch {
+	if m.Revision().IsZero() || m.Revision() != o.Revision() {
 		return nil
 	}
 	return lists.Where(m.Tables, func(name string) bool {

@@ -1,11 +1,11 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
-	"github.com/lastwrite/lastwrite/kit/prose"
-	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // despiteNewer says what does not depend on the member's files of a newer format.
@@ -45,20 +45,25 @@ func (r *Roster) hasOddLayout(m *Member) bool {
 	return false
 }
 
-// MembersBelow returns the members whose newer files leave less than a remainder.
-func (r *Roster) MembersBelow(remainder analyze.Remainder) []*Member {
-	return lists.Where(r.Members, func(m *Member) bool { return m.Member != "no" && r.despiteNewer(m) < remainder })
+// isLeftToQuorum reports whether a stopped member cannot be ranked for the format of its binlogs, while a quorum serves without it.
+// It can then get a full copy, as long as its files are kept.
+func isLeftToQuorum(p *ondisk.Part, all []*ondisk.Part) bool {
+	hasQuorum := func(o *ondisk.Part) bool {
+		if status := o.Replied("status"); status != "" {
+			return status == ondisk.StatusPrimary
+		}
+		together := lists.Where(all, func(peer *ondisk.Part) bool { return peer == o || ondisk.RunTogether(o, peer) })
+		return o.IsUp() && o.View != nil && 2*len(together) > len(o.View.Members)
+	}
+	return p.Host.HasUnreadLogs && !p.Host.Node.Observed.Running && p.Entry != nil && slices.ContainsFunc(all, hasQuorum)
 }
 
-// BulkImportPremises covers the releases with a bulk import. It sends its chunk outside the write set, so no TID or seqno proves who has it.
-func (g *Group) BulkImportPremises(base *Member) []analyze.Premise {
-	canImport := func(t *ondisk.Table) bool { return !t.Meta.Percolate && t.Meta.Version >= manticore.BulkImportVersion }
-	others := lists.Where(g.Counted(), func(m *Member) bool { return m != base && len(m.Host.TablesWhere(m.Tables, canImport)) > 0 })
-	if base.IsUp() || len(others) == 0 {
-		return nil
-	}
+// IsLeftToQuorum reports whether the member is not ranked, because its binlogs were not read.
+func (m *Member) IsLeftToQuorum() bool {
+	return !m.Counts && m.Host.HasUnreadLogs && !m.Zeroed() && m.Member == "yes"
+}
 
-	condition := "each bulk import has reached " + base.NodeName()
-	remedy := "compare COUNT(*) of each table with " + prose.Join(Names(others)) + ", or with the source of the imports"
-	return []analyze.Premise{analyze.FilesComplete.Of(base.NodeName()).Assumed(condition, base.QuoteTables()...).EndedBy(remedy)}
+// MembersBelow returns the members whose newer files leave less than a remainder.
+func (r *Roster) MembersBelow(remainder analyze.Remainder) []*Member {
+	return lists.Where(r.Members, func(m *Member) bool { return m.Member != "no" && !m.IsLeftToQuorum() && r.despiteNewer(m) < remainder })
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // A proof is the difference between seqno and the sum of TIDs, which is the
-// same on all undamaged nodes of a cluster: every write set but ALTER CLUSTER and
+// same on all undamaged nodes of a cluster: every write set but ALTER CLUSTER, a bulk import and
 // those of withoutTID counts one transaction of one table (measured). A node that
 // lost records of its log shows a larger difference.
 type proof struct {
@@ -65,7 +65,7 @@ func (m *Member) shape() string {
 	if m.Entry == nil {
 		return ""
 	}
-	return fmt.Sprint(m.UUID, m.Entry.Epoch, slices.Sorted(slices.Values(m.Tables)))
+	return fmt.Sprint(m.UUID, m.Revision(), slices.Sorted(slices.Values(m.Tables)))
 }
 
 // LacksLog reports whether the member may have transactions that neither its tables nor a binlog in the copy show.

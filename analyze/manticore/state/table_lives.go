@@ -3,6 +3,8 @@ package state
 import (
 	"slices"
 
+	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
+
 	"github.com/lastwrite/lastwrite/analyze/rank"
 )
 
@@ -19,6 +21,10 @@ func mayBeReplaced(a, b *Member, name string) bool {
 	if a.Entry == nil || b.Entry == nil || a.UUID != b.UUID {
 		return false
 	}
+	if haveOtherFiles(a, b) {
+		return mayBeReplacedByFiles(a, b, name)
+	}
+
 	earlier, later := a, b
 	if a.Entry.Epoch > b.Entry.Epoch {
 		earlier, later = b, a
@@ -29,14 +35,18 @@ func mayBeReplaced(a, b *Member, name string) bool {
 	return !later.keptTableSince(earlier, name)
 }
 
-// orderWithoutEpoch replaces the comparison of cluster_epoch where a damaged manticore.json has lost it. The later member
+// orderWithoutEpoch replaces the comparison of cluster_epoch where manticore.json has lost it. The later member
 // has applied an ALTER CLUSTER after the last seqno of the other one. The result is 0 if no cache shows that.
 func orderWithoutEpoch(a, b *Member) int {
-	hasLostEpoch := func(m *Member) bool { return m.Host.Broken() && (m.Entry == nil || m.Entry.Epoch == 0) }
-	if a.UUID != b.UUID || !hasLostEpoch(a) && !hasLostEpoch(b) {
+	if a.UUID != b.UUID || !a.hasLostRevision() && !b.hasLostRevision() {
 		return 0
 	}
 	return rank.Int(len(a.tablesAlteredAfter(b)) > 0) - rank.Int(len(b.tablesAlteredAfter(a)) > 0)
+}
+
+// hasLostRevision reports whether manticore.json is damaged before it, or an upgrade to 32 has dropped cluster_epoch.
+func (m *Member) hasLostRevision() bool {
+	return m.Revision().IsZero() && (m.Host.Broken() || m.Host.Server.Version.AtLeast(ondisk.HasFilesSeqno))
 }
 
 func (m *Member) tablesAlteredAfter(o *Member) (names []string) {

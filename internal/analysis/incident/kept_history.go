@@ -101,6 +101,9 @@ func (k *confirmation) checkHistory(p *previous.Plan) keptHistory {
 	base := lists.First(k.before.Nodes, func(n previous.Node) bool { return n.Name == p.Base })
 	kept := keptHistory{base: p.Base, index: k.requiredIndex(p, base), hasEqualRows: analyze.HaveAgreeingRows(k.servers)}
 	if base.Name == "" || base.Position.Bound == analyze.None {
+		if counted := k.withTables(kept, base.Position.History); counted.source != "" {
+			return counted
+		}
 		kept.unknown = "the earlier analysis has no position to compare with"
 		return kept
 	}

@@ -15,6 +15,7 @@ import (
 	family "github.com/lastwrite/lastwrite/analyze/manticore"
 	"github.com/lastwrite/lastwrite/internal/rows/sqlout"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/manticore/searchlog"
 )
 
 // A searchScript is a file of SQL for searchd.
@@ -23,6 +24,7 @@ type searchScript struct {
 	out          *bufio.Writer
 	transactions int
 	wholeTables  int // statements that are not limited to IDs
+	tables       map[string]bool
 }
 
 // A documentWriter saves the transactions of one Manticore host.
@@ -31,6 +33,7 @@ type documentWriter struct {
 	listing          *Listing
 	lines            *json.Encoder
 	replay, withheld searchScript
+	keptTIDs         map[string]int64 // see family.LostCluster
 }
 
 // WriteDocuments writes the transactions that the Manticore host x has and y lacks as SQL, as far as its binary logs
@@ -43,9 +46,10 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 	if !ok {
 		return nil, errors.New("the nodes are not Manticore hosts")
 	}
-	w := &documentWriter{outputs: outputs{dir: dir}, listing: &Listing{Node: x.Name, Complete: true}}
+	w := &documentWriter{outputs: outputs{dir: dir}, listing: &Listing{Node: x.Name, Complete: true}, keptTIDs: map[string]int64{}}
 	defer func() { err = w.close(err) }()
-	w.replay.name, w.withheld.name = ReplayFiles+".sql", WithheldFiles+".sql"
+	w.replay = searchScript{name: ReplayFiles + ".sql", tables: map[string]bool{}}
+	w.withheld = searchScript{name: WithheldFiles + ".sql", tables: map[string]bool{}}
 	if w.replay.out, err = w.createSQL(w.replay.name, sqlout.MySQL); err != nil {
 		return nil, err
 	}
@@ -61,6 +65,7 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 	}
 	isInStep := false
 	for _, c := range lost.Clusters {
+		maps.Copy(w.keptTIDs, c.KeptTIDs)
 		if c.Overwritten != nil && c.Overwritten.IsInStep { // any other difference is only that between the times of the copies
 			c.Tables, c.Suffix = nil, nil
 			isInStep = len(lost.Clusters) == 1
@@ -81,12 +86,11 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 	if y != nil && x.Running && !isInStep {
 		w.listing.add("%s was running, so what it committed after its copy is not saved. Move its clients away, and collect again.", x.Name)
 	}
-	if y != nil && y.Running {
-		w.listing.add("%s was running, so its writes after the copy were not checked for conflicts. "+
-			"If clients may change the same documents, pause them, and collect again: the replay would overwrite those.", y.Name)
+	if y != nil && y.Running && w.replay.transactions > 0 {
+		w.listing.add("%s was running. If clients have written to these tables since its copy, pause them, and collect and extract again.", y.Name)
 	}
-	w.summarize(y != nil && y.Running)
-	return w.listing, nil
+	w.summarize()
+	return w.listing, w.writeGuardedReplay()
 }
 
 // writeOverwritten saves the transactions of stale binlogs, if there are any. They are older than all others of the host.
@@ -124,15 +128,15 @@ func (w *documentWriter) incomplete(format string, args ...any) {
 	w.listing.Complete = false
 }
 
-func (w *documentWriter) summarize(isKeptRunning bool) {
+func (w *documentWriter) summarize() {
 	l := w.listing
 	if len(l.Summary) == 0 {
 		l.add("%s has no transaction that %s lacks.", l.Node, cmp.Or(l.NotIn, "its next start"))
 	}
 	if s := w.replay; s.transactions > 0 {
-		l.add("%s has %s. Run it on one node of the recovered cluster%s:",
-			s.name, prose.Count(s.transactions, "transaction"), prose.If(!isKeptRunning, ", before clients write again"))
-		l.add("mysql -h0 -P9306 < %s", s.name)
+		l.add("%s has %s. Run this on one node of the recovered cluster, before clients write again. It refuses if they have:",
+			s.name, prose.Count(s.transactions, "transaction"))
+		l.add("sh %s", guardedReplayFile)
 	}
 	if s := w.withheld; s.transactions > 0 {
 		w.incomplete("%s has %s that may overwrite newer documents or depend on a missing transaction. Review it, and run it last.",
@@ -243,6 +247,7 @@ func (w *clusterWriter) count(t *searchTransaction, script *searchScript) {
 	w.tables[t.table] = n
 	n.transactions++
 	script.transactions++
+	script.tables[t.table] = true
 	for _, c := range t.changes {
 		n.written, n.deleted, n.updates = n.written+len(c.Documents), n.deleted+len(c.Deleted), n.updates+len(c.Updates)
 		if c.Truncate {
@@ -266,7 +271,11 @@ func (w *clusterWriter) summarizeCluster(gaps []string) {
 	}
 	for _, reason := range slices.Sorted(maps.Keys(w.undecoded)) {
 		u := w.undecoded[reason]
-		w.incomplete("GAP: no SQL for %s%s: %s. See %s.", u.first, prose.If(u.transactions > 1, " and %d more", u.transactions-1), reason, documentsFile)
+		advice := "See " + documentsFile
+		if reason == searchlog.ErrBulkImport.Error() {
+			advice = "Import them again from their source, or keep the table files of " + w.listing.Node
+		}
+		w.incomplete("GAP: no SQL for %s%s: %s. %s.", u.first, prose.If(u.transactions > 1, " and %d more", u.transactions-1), reason, advice)
 	}
 	for _, gap := range gaps {
 		w.incomplete("GAP: %s. Keep the table files of %s.", gap, w.listing.Node)

@@ -68,7 +68,7 @@ func (s *searchSide) schema(table string) *searchlog.Schema {
 // documents that an UPDATE matched. But a flush or a clean stop deletes them, and they have no truncations.
 func (s *searchSide) committed(ctx context.Context) (searchSource, error) {
 	if s.Suffix == nil {
-		return s.readLogs, nil
+		return s.readLogsAlone, nil
 	}
 	cache := s.cacheSource(s.Suffix)
 	inLogs, logErr := surveySource(ctx, s.readLogs)
@@ -111,6 +111,15 @@ func surveySource(ctx context.Context, source searchSource) (s sourceSurvey, err
 	})
 	s.isComplete = len(gaps)+undecoded == 0
 	return s, err
+}
+
+// readLogsAlone is readLogs where no seqnos show which write sets the binary logs lack.
+func (s *searchSide) readLogsAlone(ctx context.Context, visit func(*searchTransaction) error) ([]string, error) {
+	gaps, err := s.readLogs(ctx, visit)
+	if s.FilesSeqno > 0 {
+		gaps = append(gaps, prose.Seqno(s.FilesSeqno)+": a bulk import or an ALTER CLUSTER, which no binary log has")
+	}
+	return gaps, err
 }
 
 // readLogs is the searchSource of the binary logs.

@@ -1,7 +1,7 @@
 // Package searchlog decodes the changes that Manticore Search records in its binary log and in
 // Galera write sets, and renders them as SQL for searchd.
 //
-// File names in comments are those below src/ of manticoresoftware/manticoresearch, release 29.
+// File names in comments are those below src/ of manticoresoftware/manticoresearch, release 32.
 package searchlog
 
 import (
@@ -62,6 +62,9 @@ var (
 	errCondition = errors.New("its condition cannot be written in SQL")
 )
 
+// ErrBulkImport is the error of a write set that only attaches a disk chunk (replication/cluster_bulk_chunk.cpp AttachBulkChunk).
+var ErrBulkImport = errors.New("it is a bulk import, whose write set does not hold the documents")
+
 // The kinds of records in a binary log (binlog_defs.h).
 const (
 	loggedUpdate = iota
@@ -97,6 +100,10 @@ const (
 	commandUpdateByID
 	commandUpdateSQL
 	commandUpdateJSON
+	commandAddUser
+	commandDeleteUser
+	commandSetUser
+	commandBulkImport
 )
 
 // The versions of commands that have the layouts of this package (replication/serialize.cpp VER_COMMAND_REPLICATE).
@@ -138,7 +145,11 @@ func (r *reader) command(command uint64, s *Schema, c *Change) {
 		u := Update{Set: r.replicatedUpdate().values(r, 0)}
 		u.IDs, u.Where = r.selection()
 		c.Updates = []Update{u}
-	default:
+	case commandAddUser, commandDeleteUser, commandSetUser:
 		r.fail(errors.New("it changes users or permissions"))
+	case commandBulkImport:
+		r.fail(ErrBulkImport)
+	default:
+		r.fail(fmt.Errorf("its command %d is newer than this program", command))
 	}
 }

@@ -11,23 +11,20 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // maxIDs is the length of a list of IDs in a statement. The server's max_filter_values defaults to 4096.
 const maxIDs = 1000
 
-// The server's lexer has no escapes inside backticks (sphinxql.l), so other names are refused.
-var (
-	identifier = regexp.MustCompile(`^[\w@]+$`)
-	jsonPath   = regexp.MustCompile(`^[A-Za-z_]\w*(\.\w+|\[\d+\]|\['[\w -]*'\])+$`)
-)
+var jsonPath = regexp.MustCompile(`^[A-Za-z_]\w*(\.\w+|\[\d+\]|\['[\w -]*'\])+$`)
 
 // escapes is the inverse of sphinxint.h SqlUnescapeN.
 var escapes = strings.NewReplacer(`\`, `\\`, `'`, `\'`, "\n", `\n`, "\r", `\r`, "\t", `\t`, "\b", `\b`)
 
 // SQL returns the statements that repeat the change in a cluster, each on one line.
 func (c *Change) SQL(cluster string) (statements []string, err error) {
-	if !identifier.MatchString(cluster) || !identifier.MatchString(c.Table) {
+	if !manticore.IsIdentifier(cluster) || !manticore.IsIdentifier(c.Table) {
 		return nil, errName
 	}
 	table := cluster + ":" + c.Table // only INSERT and REPLACE accept this in backticks
@@ -78,7 +75,7 @@ func selectIDs(ids []int64) (conditions []string) {
 }
 
 func columnName(name string) (string, bool) {
-	if identifier.MatchString(name) {
+	if manticore.IsIdentifier(name) {
 		return "`" + name + "`", true
 	}
 	return name, jsonPath.MatchString(name)
