@@ -34,6 +34,12 @@ func weighNewerFormats(c *analyze.Cluster) {
 	}
 
 	unread := describeNewer(nodes)
+	if remainder < analyze.StepsRemain {
+		if joins := joinsBesideQuorum(c, unread); len(joins) > 0 && !editsNewer(joins[0]) {
+			keepOnly(c, joins, remainder)
+			remainder = analyze.StepsRemain
+		}
+	}
 	for _, n := range nodes {
 		withdrawFor(c, n)
 		f := newerFinding(n, remainder)
@@ -56,12 +62,16 @@ func weighNewerFormats(c *analyze.Cluster) {
 	c.Plans, c.Sources, c.ObjectLosses = []analyze.Plan{planWithoutSteps(c, nodes, unread)}, nil, nil
 	if remainder < analyze.RankRemains {
 		c.Verdict = analyze.Verdict{Reason: unread}
-		for i := range c.Histories {
-			c.Histories[i].Ranking = nil
-		}
-		for _, n := range c.Nodes {
-			n.Lacks = ""
-		}
+		withdrawRanks(c)
+	}
+}
+
+func withdrawRanks(c *analyze.Cluster) {
+	for i := range c.Histories {
+		c.Histories[i].Ranking = nil
+	}
+	for _, n := range c.Nodes {
+		n.Lacks = ""
 	}
 }
 
@@ -101,7 +111,7 @@ func withdrawFor(c *analyze.Cluster, n *analyze.Node) {
 	newer := newerFiles(n)
 	quotesNewer := func(e analyze.Evidence) bool { return e.Node == n.Name && newer[e.File] }
 	c.Findings = slices.DeleteFunc(c.Findings, func(f analyze.Finding) bool {
-		return f.Node == n.Name && !f.IsOfLog || slices.ContainsFunc(f.Evidence, quotesNewer)
+		return f.Node == n.Name && !f.IsOfLog && !f.IsOfAnyFormat || slices.ContainsFunc(f.Evidence, quotesNewer)
 	})
 }
 
@@ -150,7 +160,7 @@ func editsNewerFileOf(p *analyze.Plan, n *analyze.Node) bool {
 		if x.Work == nil {
 			return x.Repairs
 		}
-		isSetAside := x.Spec.Traits.Has(step.Moves) && p.FateOf(n.Name).IsReplaced()
+		isSetAside := (x.Spec.Traits.Has(step.Moves) || x.Spec.Effect.Has(step.Saves)) && p.FateOf(n.Name).IsReplaced()
 		return x.Spec.Object.Takes != "" || x.On(n.Name) && !isSetAside && slices.ContainsFunc(x.Spec.Object.Files, isNewer)
 	})
 }

@@ -265,6 +265,7 @@ func (r *run) judge(ctx context.Context) error {
 	unread := r.unreadPlaces()
 	for i := range r.result.Clusters {
 		c := &r.result.Clusters[i]
+		c.Units = r.systems[slices.IndexFunc(r.systems, func(s analyze.System) bool { return s.Name() == c.System })].Units()
 		withoutFormerDirectories(c)
 		withoutExchangedNames(c)
 		r.withoutNestedCopies(c)
@@ -278,7 +279,6 @@ func (r *run) judge(ctx context.Context) error {
 		weighBackups(c, r.options.Omitted)
 		weighLeftovers(c)
 		r.doubtDuplicates(ctx, c)
-		c.Units = r.systems[slices.IndexFunc(r.systems, func(s analyze.System) bool { return s.Name() == c.System })].Units()
 		balances := gate(c)
 		if r.options.Choose == "" {
 			orderChoices(c)

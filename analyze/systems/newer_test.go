@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -43,6 +44,15 @@ func little(at, size int) func([]byte) []byte {
 		b[at]++
 		return b
 	}
+}
+
+// nextLog gives a binlog of Manticore, or their list, the version after the newest one.
+func nextLog(b []byte) []byte {
+	if len(b) < 8 {
+		return nil
+	}
+	b[4] = manticore.LogVersion + 1
+	return b
 }
 
 // text replaces a version that is written out.
@@ -103,7 +113,7 @@ func member(key, to string) func([]byte) []byte {
 
 var (
 	nextState = text("version: 2.1", "version: 2.2")
-	nextTable = member("meta_version", strconv.Itoa(manticore.BulkImportVersion+1))
+	nextTable = member("meta_version", strconv.Itoa(manticore.TableMetaVersion+1))
 )
 
 var nextReleases = []raised{
@@ -118,13 +128,15 @@ var nextReleases = []raised{
 	{"galera", "all-killed-under-load", "the saved state", `^grastate\.dat$`, nextState, analyze.RankRemains},
 	{"galera", "donor-killed-while-paused", "the redo log", `^ib_logfile0$`, redo, analyze.StateRemains},
 	{"galera", "split-brain-two-bootstraps-same-uuid", "the saved state", `^grastate\.dat$`, nextState, analyze.PositionRemains},
-	{"manticore", "clean-stop-staggered", "the list of logs", `^binlog\.meta$`, little(4, 4), analyze.StepsRemain},
+	{"manticore", "clean-stop-staggered", "the list of logs", `^binlog\.meta$`, nextLog, analyze.StepsRemain},
 	{"manticore", "clean-stop-staggered", "tables", `^t1\.meta$`, nextTable, analyze.StepsRemain},
 	{"manticore", "clean-stop-staggered", "the saved state", `^grastate\.dat$`, nextState, analyze.StepsRemain},
-	{"manticore", "all-killed-one-behind", "the list of logs", `^binlog\.meta$`, little(4, 4), analyze.StateRemains},
-	{"manticore", "all-killed-one-behind", "the transaction log", `^binlog\.\d+$`, little(4, 4), analyze.StateRemains},
+	{"manticore", "all-killed-one-behind", "the list of logs", `^binlog\.meta$`, nextLog, analyze.StateRemains},
+	{"manticore", "all-killed-one-behind", "the transaction log", `^binlog\.\d+$`, nextLog, analyze.StateRemains},
 	{"manticore", "all-killed-one-behind", "tables", `^t1\.meta$`, nextTable, analyze.StepsRemain},
 	{"manticore", "all-killed-one-behind", "shared memory", `^mcrpl_`, little(4, 4), analyze.RankRemains},
+	{"cases/manticore", "bulk-import-before-a-power-cut", "disk chunks", `\.sph$`, member("index_format_version", "75"), analyze.StepsRemain},
+	{"cases/manticore", "bulk-import-before-a-power-cut", "the transaction log", `^binlog\.`, nextLog, analyze.StateRemains},
 	{"wesql", "single-node-default-config-kill9", "the redo log", `^#ib_redo\d+$`, redo, analyze.StepsRemain},
 	{"wesql", "single-node-default-config-kill9", "the consensus log", `^master-bin\.\d+$`, binaryLog, analyze.StateRemains},
 	{"wesql", "kubeblocks-volumes-log-beside-data", "the consensus log", `^mysql-bin\.\d+$`, binaryLog, analyze.StateRemains},
@@ -232,15 +244,29 @@ func TestNewerCacheKeepsTheRanking(t *testing.T) {
 	}
 }
 
-func TestCurrentManticoreTablesAreRead(t *testing.T) {
-	nodes, _ := analyzetest.Case(t, "manticore", "all-killed-one-behind")
-	current, _ := raised{file: `^t1\.meta$`, raise: member("meta_version", "25")}.on(t, nodes)
-	c := current.Run(t, systems.All(), analyze.Options{})[0]
+// The stopped node may be ahead, so its files must outlast the plan.
+func TestNodeWithNewerFilesJoinsAQuorum(t *testing.T) {
+	for _, r := range []raised{
+		{family: "cowsql", of: "kill9-under-load", file: `^(open-\d+|\d{16}-\d{16})$`, raise: little(0, 8)},
+		{family: "galera", of: "all-killed-under-load", file: `^ib_logfile0$`, raise: redo},
+		{family: "manticore", of: "all-killed-one-behind", file: `^binlog\.`, raise: nextLog},
+		{family: "wesql", of: "kubeblocks-volumes-log-beside-data", file: `^mysql-bin\.\d+$`, raise: binaryLog},
+	} {
+		nodes, _ := analyzetest.Case(t, r.family, r.of)
+		newer, _ := r.on(t, nodes)
+		names := slices.Sorted(maps.Keys(nodes))
+		running, stopped := names[:2], names[2]
+		c := newer.Run(t, systems.All(), analyze.Options{Running: running})[0]
+		p := c.Plans[0]
 
-	assert.Equal(t, []string{"n1", "n2"}, c.Verdict.MostRecent)
-	assert.NotEmpty(t, c.Plans[0].Steps)
-	assert.Empty(t, c.Plans[0].Unproven)
-	assert.Contains(t, c.Plans[0].Provided, "bulk import")
+		assert.Contains(t, running, p.Base, r.family)
+		assert.NotEmpty(t, p.Unproven, r.family)
+		assert.Equal(t, c.Units.Seqnos, p.FateOf(stopped).IsReplaced(), "%s: only a state transfer needs the files set aside", r.family)
+		assert.True(t, slices.ContainsFunc(p.Commands, func(x analyze.Command) bool { return x.On(stopped) }), r.family)
+		for _, x := range p.Commands {
+			assert.False(t, (x.Changes || x.Server() == analyze.Stops) && slices.ContainsFunc(running, x.On), x.Run)
+		}
+	}
 }
 
 func TestNewerManticoreTableWithOtherFiles(t *testing.T) {
@@ -258,7 +284,7 @@ func TestNewerManticoreTableWithOtherFiles(t *testing.T) {
 
 func TestRunningManticoreWithNewerLogsKeepsItsPlan(t *testing.T) {
 	nodes, _ := analyzetest.Case(t, "manticore", "all-killed-one-behind")
-	newer, _ := raised{file: `^binlog\.(meta|\d+)$`, raise: little(4, 4)}.on(t, nodes)
+	newer, _ := raised{file: `^binlog\.(meta|\d+)$`, raise: nextLog}.on(t, nodes)
 	all := analyze.Options{Running: []string{"n1", "n2", "n3"}}
 
 	assert.Equal(t, nodes.Run(t, systems.All(), all)[0].Plans[0].ID, newer.Run(t, systems.All(), all)[0].Plans[0].ID)

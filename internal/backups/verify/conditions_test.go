@@ -65,6 +65,9 @@ func TestVerdictOnADirectory(t *testing.T) {
 	release := func(major int) change {
 		return func(s *subject) { s.Release = analyze.Release{Server: analyze.ServerMariaDB, Series: [2]int{major, 3}} }
 	}
+	newer := func(s *subject) {
+		s.cluster.Findings = append(s.cluster.Findings, analyze.Finding{ID: tooNew, Node: "n1"})
+	}
 	refuses := start(analyze.Refuses)
 	unforeseen := start(analyze.Unknown)
 	doubt := analyze.Impact{LossUnknown: "why"}
@@ -90,7 +93,7 @@ func TestVerdictOnADirectory(t *testing.T) {
 			"a limit of the machine":           {func(s *subject) { s.defect = &pathlist.Defect{IsLimit: true} }},
 			"a refusal in an untested release": {refuses, lasting, release(14)},
 			"unread files":                     {refuses, unread},
-			"a newer release":                  {func(s *subject) { s.cluster.Findings = []analyze.Finding{{ID: tooNew, Node: "n1"}} }},
+			"a newer release":                  {newer},
 			"no forecast":                      {unforeseen},
 			"undecided data":                   {refuses, undecided},
 		},
@@ -99,6 +102,7 @@ func TestVerdictOnADirectory(t *testing.T) {
 			"a refusal in a tested release": {refuses, lasting, release(11)},
 			"bad pages in an untested one":  {refuses, pages, damage, release(14)},
 			"a gap in an untested one":      {refuses, release(14), func(s *subject) { s.Gaps = true }},
+			"a newer release and damage":    {refuses, lasting, newer},
 			"a spare alone":                 {spare},
 			"undecided data and an error":   {undecided, lasting},
 			"no forecast and an error":      {unforeseen, editable, peer},

@@ -84,7 +84,7 @@ func (a *assessment) assessDirectory(c *analyze.Cluster, n *analyze.Node, origin
 	case c.Unread != nil && !starts: // there are no plans then
 		a.leaveOpen(fileIsReadable, c.Unread.Summary+prose.If(c.Unread.Denied, " Run with sudo"))
 	case slices.ContainsFunc(problems, func(p Problem) bool { return p.ID == tooNew }):
-		a.leaveOpen(fileIsReadable, "cannot be checked: its files are from a newer release than lastwrite knows; upgrade lastwrite")
+		a.assessNewer(c, n, starts)
 	default:
 		data := dataPremise(c, n)
 		data.Text += prose.If(n.Model == nil, "%s", origin.DescribeLink())
@@ -98,6 +98,21 @@ func (a *assessment) assessDirectory(c *analyze.Cluster, n *analyze.Node, origin
 		a.fault = strings.TrimSuffix(prose.FirstSentence(problems[0].Detail), ".")
 	}
 	return holds
+}
+
+// assessNewer is for a directory with files of a newer format. It is never good, but the other files can prove it bad.
+func (a *assessment) assessNewer(c *analyze.Cluster, n *analyze.Node, starts bool) {
+	// The analysis has withdrawn the findings that rest on the newer files.
+	isDamage := func(f analyze.Finding) bool {
+		mayBeHarmless := f.IsOfLog || f.Impact.Editable || f.Impact.Harmless != ""
+		return f.Node == n.Name && f.Severity == analyze.Error && f.ID != tooNew && !mayBeHarmless
+	}
+	hasBadFiles := n.DespiteNewer >= analyze.StepsRemain && (n.Gaps || hasUnrepairedPages(n))
+	if !starts && (hasBadFiles || slices.ContainsFunc(c.Findings, isDamage)) {
+		a.contradict(serverStarts, "files are missing or damaged")
+		return
+	}
+	a.leaveOpen(fileIsReadable, "cannot be checked: its files are from a newer release than lastwrite knows; upgrade lastwrite")
 }
 
 func (a *assessment) assessStart(n *analyze.Node, data analyze.Premise, starts, hasErrors bool) {
