@@ -3,10 +3,12 @@
 package manticore
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +25,8 @@ import (
 
 var (
 	walksGuide = flag.Bool("guide", false, "walk the cases of the manual's chapter on cluster recovery")
-	guideCases = flag.String("cases", "123456789", "the numbers of those cases; 8 and 9 are case 5 with a damaged joiner")
+	guideCases = flag.String("cases", "123456789AB", "the numbers of those cases; 8 and 9 have a damaged joiner, A and B a reboot")
+	guideWays  = flag.String("ways", "manual,script,copies", "how each case is recovered")
 )
 
 // A guideStep is one step of a procedure. demand judges the answer that precedes it.
@@ -39,18 +42,22 @@ type guideCase struct {
 	name   string
 	outage func()
 	steps  []guideStep
+
+	mayHaveCondition bool // the outage erases the evidence that no node wrote alone
 }
 
 // A walk is a cluster on which the cases are done as written.
 type walk struct {
 	*trial
+	past
 	desk        *operator.Desk
 	collections int
+	current     guideCase
 	expected    string // the documents, from the last node that served
 }
 
-// TestGuide walks each case twice. First it follows the manual, and asks after every step. Then it follows the answer to the outage.
-// Both must end with every document on every node, and the second with a confirmed recovery.
+// TestGuide walks each case three times. First it follows the manual, and asks after every step. Then it follows the answer to the outage,
+// by recover.sh and with repaired copies. All must end with every document on every node, and the last two with a confirmed recovery.
 func TestGuide(t *testing.T) {
 	if !*walksGuide {
 		t.Skip("the guide is walked only with -guide")
@@ -65,8 +72,12 @@ func TestGuide(t *testing.T) {
 	var err error
 	w.desk, err = operator.NewDesk(t.TempDir(), w.program, func(text string) { w.story = append(w.story, text) })
 	require.NoError(t, err)
+	w.beginPast()
 	for _, c := range w.casesOfThree() {
 		w.walk(c)
+	}
+	if !strings.Contains(*guideCases, "7") {
+		return
 	}
 
 	added, err := w.cluster.AddHost()
@@ -104,22 +115,42 @@ func (w *walk) casesOfThree() []guideCase {
 		}
 	}
 
-	return []guideCase{
-		{"1: A is stopped", stopInTurn(a), []guideStep{w.start(a, a, b, c)}},
-		{"2: A and B are stopped", stopInTurn(a, b), []guideStep{w.start(a, a, c), w.start(b, a, b, c)}},
-		{"3: all are stopped", stopInTurn(a, b, c), []guideStep{w.bootstrap(c, "manticore_new_cluster"), w.harmfulStart(a, c)}},
-		{"4: A disappears", crashA, []guideStep{w.start(a, a, b, c)}},
-		{"5: A and B disappear", func() {
-			w.end(kill, a, b)
-			w.awaitNonPrimary([]*host{c})
-		}, []guideStep{w.promote(c), w.start(a, a, c), w.start(b, a, b, c)}},
-		{"6: all crash", func() {
+	// Before release 30, the second node bootstraps the cluster. Here that is the most advanced one.
+	reboot := func() {
+		for _, h := range []*host{a, c, b} {
+			w.run(h, "systemctl enable manticore")
+			w.end(powerCut, h)
+			w.run(h, "systemctl start manticore && systemctl disable manticore")
+		}
+	}
+
+	cases := []guideCase{
+		{name: "A: all are stopped, and boot with enabled services", mayHaveCondition: true, outage: func() {
+			stopInTurn(a, b, c)()
+			reboot()
+		}},
+		{name: "B: all crash, and boot with enabled services", mayHaveCondition: true, outage: func() {
 			crashA()
 			w.end(kill, b, c)
-		}, []guideStep{w.bootstrap(b, "manticore_new_cluster --force"), w.harmfulStart(a, b)}},
-		{"8: A also has an empty disk chunk", damageA("truncate --no-create --size 0 /var/lib/manticore/writes/writes.*.sp[ah]"), nil},
-		{"9: A also has an empty manticore.json", damageA("truncate --size 0 /var/lib/manticore/manticore.json"), nil},
+			reboot()
+		}},
 	}
+	return append([]guideCase{
+		{name: "1: A is stopped", outage: stopInTurn(a), steps: []guideStep{w.start(a, a, b, c)}},
+		{name: "2: A and B are stopped", outage: stopInTurn(a, b), steps: []guideStep{w.start(a, a, c), w.start(b, a, b, c)}},
+		{name: "3: all are stopped", outage: stopInTurn(a, b, c), steps: []guideStep{w.bootstrap(c, "manticore_new_cluster"), w.harmfulStart(a, c)}},
+		{name: "4: A disappears", outage: crashA, steps: []guideStep{w.start(a, a, b, c)}},
+		{name: "5: A and B disappear", outage: func() {
+			w.end(kill, a, b)
+			w.awaitNonPrimary([]*host{c})
+		}, steps: []guideStep{w.promote(c), w.start(a, a, c), w.start(b, a, b, c)}},
+		{name: "6: all crash", outage: func() {
+			crashA()
+			w.end(kill, b, c)
+		}, steps: []guideStep{w.bootstrap(b, "manticore_new_cluster --force"), w.harmfulStart(a, b)}},
+		{name: "8: A also has an empty disk chunk", outage: damageA("truncate --no-create --size 0 /var/lib/manticore/writes/writes.*.sp[ah]")},
+		{name: "9: A also has an empty manticore.json", outage: damageA("truncate --size 0 /var/lib/manticore/manticore.json")},
+	}, cases...)
 }
 
 func (w *walk) evenSplit() guideCase {
@@ -129,11 +160,11 @@ func (w *walk) evenSplit() guideCase {
 		require.Regexp(w, "repair the network", strings.ToLower(r.Answer.Headline))
 		require.False(w, hasCommand(r, "", "pc.bootstrap"), "a second pc.bootstrap would make two clusters")
 	}
-	return guideCase{"7: the network splits four nodes", func() {
+	return guideCase{name: "7: the network splits four nodes", outage: func() {
 		require.NoError(w, w.cluster.Partition(w.Context(), right...))
 		w.awaitNonPrimary(left)
 		w.awaitNonPrimary(right)
-	}, []guideStep{w.promote(left...), heal}}
+	}, steps: []guideStep{w.promote(left...), heal}}
 }
 
 func (w *walk) walk(c guideCase) {
@@ -141,10 +172,13 @@ func (w *walk) walk(c guideCase) {
 		return
 	}
 
-	if len(c.steps) > 0 {
+	w.current = c
+	if len(c.steps) > 0 && strings.Contains(*guideWays, "manual") {
 		w.followManual(c)
 	}
-	w.followAnswer(c)
+	for _, way := range lists.Where([]string{"script", "copies"}, func(way string) bool { return strings.Contains(*guideWays, way) }) {
+		w.followAnswer(c, way)
+	}
 }
 
 func (w *walk) followManual(c guideCase) {
@@ -164,20 +198,50 @@ func (w *walk) followManual(c guideCase) {
 	w.checkEnd()
 }
 
-func (w *walk) followAnswer(c guideCase) {
-	w.notef("CASE %s, by the answer", c.name)
+func (w *walk) followAnswer(c guideCase, way string) {
+	w.notef("CASE %s, by the answer: %s", c.name, way)
 	w.write(w.hosts...)
 	c.outage()
 	r := w.ask()
-	if len(w.hosts) == 4 {
+	switch {
+	case len(w.hosts) == 4:
 		w.followAcrossSplit(r)
-	} else {
+	case way == "copies":
+		w.installCopies(r)
+	default:
 		require.NoError(w, w.desk.Follow(w.Context(), r, true))
 	}
 	w.assertConfirmed(w.checkEnd(), r)
 
+	w.postponeRecreation() // no file would show what the dropped table had
 	w.write(w.hosts...)
 	w.assertConfirmed(w.ask(), r)
+
+	// The operator's last step. The next answer would otherwise have a condition on these originals.
+	for _, h := range w.hosts {
+		w.run(h, "rm -rf /var/lib/manticore.before-recovery*")
+	}
+}
+
+// installCopies replaces the data directories with those that repair writes. A plan that changes no file has none, and is typed.
+func (w *walk) installCopies(r operator.Report) {
+	if len(r.Plans[0].Commands) == 0 {
+		return
+	}
+
+	require.NoError(w, w.desk.Run(w.Context(), "rm -rf whole && lastwrite collect --all-data --ssh "+strings.Join(names(w.hosts), ",")+" --out whole; test -d whole"))
+	require.NoError(w, w.desk.TypeSteps(w.Context(), []analyze.Command{{Run: "lastwrite repair whole --out OUT"}}))
+	text, err := os.ReadFile(filepath.Join(w.desk.Dir, "OUT/plan.json"))
+	require.NoError(w, err)
+	var stored struct{ Plan analyze.Plan }
+	require.NoError(w, json.Unmarshal(text, &stored))
+
+	steps := lists.Where(stored.Plan.Placement, func(c analyze.Command) bool { return !strings.HasPrefix(c.Run, "lastwrite repair ") })
+	if len(steps) == 0 {
+		w.notef("  no file changes, so the steps are typed")
+		steps = stored.Plan.Commands
+	}
+	require.NoError(w, w.desk.TypeSteps(w.Context(), steps))
 }
 
 // followAcrossSplit runs the script before and after the repair of the network.
@@ -214,6 +278,7 @@ func (w *walk) write(serving ...*host) {
 	w.awaitSynced(serving)
 	w.lastID++
 	w.query(serving[0], fmt.Sprintf("INSERT INTO posts:writes (id, successor, payload) VALUES (%[1]d, %[1]d, 'document %[1]d')", w.lastID))
+	w.addToPast(serving)
 	w.awaitSynced(serving)
 
 	var err error
@@ -229,7 +294,11 @@ func (w *walk) ask() operator.Report {
 	r, err := w.desk.Analyze(w.Context(), dir)
 	require.NoError(w, err)
 	w.notef("  answer: %s (%s)", r.Answer.Headline, r.Answer.Loses.Text)
-	require.Empty(w, oracle.Doubt(r.Answer))
+	if w.current.mayHaveCondition {
+		require.Equal(w, analyze.LosesNothing, r.Answer.Loses.Kind, r.Answer.Loses.Text)
+	} else {
+		require.Empty(w, oracle.Doubt(r.Answer))
+	}
 	return r
 }
 
@@ -239,6 +308,7 @@ func (w *walk) checkEnd() operator.Report {
 		rows, err := w.cluster.Rows(w.Context(), h, "writes")
 		require.NoError(w, err)
 		require.Equal(w, w.expected, rows, h.Name)
+		w.checkPast(h)
 	}
 	require.Equal(w, w.lastID, strings.Count(w.expected, "\n"))
 
@@ -269,7 +339,11 @@ func (w *walk) start(h *host, serving ...*host) guideStep {
 }
 
 // harmfulStart would make the node the second that runs outside the cluster. It then bootstraps with its own, older tables.
+// Where the bootstrap has worked, the node simply joins.
 func (w *walk) harmfulStart(h, base *host) guideStep {
+	if w.canImport {
+		return guideStep{isHarm: true, demand: func(r operator.Report) { require.False(w, hasCommand(r, base.Name, "systemctl"), "it serves") }}
+	}
 	return guideStep{isHarm: true, demand: func(r operator.Report) {
 		require.Equal(w, base.Name, r.Plans[0].Base)
 		forbids := func(c analyze.Command) bool { return c.On(h.Name) && strings.Contains(c.Why, "bootstrap itself") }
@@ -277,10 +351,14 @@ func (w *walk) harmfulStart(h, base *host) guideStep {
 	}}
 }
 
-// bootstrap uses a flag that leaves the cluster closed since 27.0.0, because the peers are down.
+// bootstrap uses a flag that leaves the cluster closed from 27.0.0 to 32.0.1, because the peers are down.
 func (w *walk) bootstrap(h *host, command string) guideStep {
 	return guideStep{name: command + " on " + h.Name, demand: func(r operator.Report) { require.Equal(w, h.Name, r.Plans[0].Base) }, run: func() {
 		w.run(h, command)
+		if w.canImport {
+			w.awaitSynced([]*host{h})
+			return
+		}
 		require.Equal(w, "recovery-required", w.cluster.Status(w.Context(), h)["status"])
 	}}
 }

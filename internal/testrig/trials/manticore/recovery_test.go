@@ -213,6 +213,24 @@ func (tr *trial) checkUpdatedValues(before, discarded, now string) {
 	}
 }
 
+// replayGuarded runs the script of an extract, if it has one. A second run must be refused.
+func (tr *trial) replayGuarded(dir string) bool {
+	script, err := os.ReadFile(filepath.Join(dir, "replay.sh"))
+	if os.IsNotExist(err) {
+		return false
+	}
+	require.NoError(tr, err)
+	statements, err := os.ReadFile(filepath.Join(dir, "replay.sql"))
+	require.NoError(tr, err)
+
+	h := tr.hosts[0]
+	require.NoError(tr, h.WriteFiles(map[string]string{"/root/lost/replay.sh": string(script), "/root/lost/replay.sql": string(statements)}))
+	tr.run(h, "sh /root/lost/replay.sh")
+	require.Contains(tr, tr.run(h, "sh /root/lost/replay.sh 2>&1 || true"), "Nothing was changed", "after later writes")
+	tr.totals["replays that refused to run twice"]++
+	return true
+}
+
 // replay runs the extracted files of a name as they are.
 func (tr *trial) replay(name string) documents {
 	files, err := filepath.Glob(filepath.Join(tr.dir, "lost-*", name))
@@ -220,6 +238,9 @@ func (tr *trial) replay(name string) documents {
 	for _, file := range files {
 		statements, err := os.ReadFile(file)
 		require.NoError(tr, err)
+		if name == "replay.sql" && tr.replayGuarded(filepath.Dir(file)) {
+			continue
+		}
 		tr.query(tr.hosts[0], string(statements))
 	}
 	tr.awaitSynced(tr.hosts)
