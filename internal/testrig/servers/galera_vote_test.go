@@ -34,26 +34,39 @@ func newStoreTrial(t *testing.T) *rowsTrial {
 
 const selectStore = "USE shop; SELECT * FROM customers ORDER BY id; SELECT * FROM stock ORDER BY id; SELECT * FROM orders ORDER BY id;"
 
-// whilePaused runs statements on the first node while the others apply nothing, so that all are committed before the first vote.
-func (r *rowsTrial) whilePaused(statements string) (out string) {
+// holdOnOthers keeps the locks of some statements on all nodes but the first, until release is called.
+func (r *rowsTrial) holdOnOthers(name, statements string) (release func()) {
 	t := r.t
-	var pauses sync.WaitGroup
+	var holders sync.WaitGroup
 	sessions := map[*realserver.Node]string{}
+	sleep := "DO SLEEP(300), '" + name + "'"
+	find := "SELECT id FROM information_schema.processlist WHERE state = 'User sleep' AND info LIKE '%" + name + "%';"
 	for _, n := range r.Nodes[1:] {
-		pauses.Go(func() { _, _ = n.SQL(t.Context(), "FLUSH TABLES WITH READ LOCK; DO SLEEP(300);") }) // it ends by KILL
+		holders.Go(func() { _, _ = n.SQL(t.Context(), statements+sleep) }) // it ends by KILL
 		require.Eventually(t, func() bool {
-			sessions[n], _ = n.SQL(t.Context(), "SELECT id FROM information_schema.processlist WHERE state = 'User sleep';")
+			sessions[n], _ = n.SQL(t.Context(), find)
 			return sessions[n] != ""
 		}, time.Minute, 100*time.Millisecond)
 	}
 
-	out = r.sql(0, statements)
-	for n, id := range sessions {
-		_, err := n.SQL(t.Context(), "KILL "+id)
-		require.NoError(t, err)
+	return func() {
+		for n, id := range sessions {
+			_, err := n.SQL(t.Context(), "KILL "+id)
+			require.NoError(t, err)
+		}
+		holders.Wait()
 	}
-	pauses.Wait()
-	return out
+}
+
+// awaitMajority waits until the other nodes have a view without the first. Their status shows it only when their appliers get there.
+func (r *rowsTrial) awaitMajority() {
+	for _, n := range r.Nodes[1:] {
+		require.Eventually(r.t, func() bool {
+			log, _ := n.Log()
+			_, lastView, _ := strings.CutLast(log, "members    = ")
+			return strings.HasPrefix(lastView, "2/2")
+		}, time.Minute, 100*time.Millisecond)
+	}
 }
 
 func TestGaleraWriterIsVotedOut(t *testing.T) {
@@ -63,12 +76,20 @@ func TestGaleraWriterIsVotedOut(t *testing.T) {
 	r.sql(2, selectStore)
 	r.sql(0, "SET wsrep_on=0;"+differingRow)
 
-	// The majority fails on the first and the third transaction, and commits the second.
-	acknowledged := r.whilePaused(`USE shop;
+	// The majority fails on the first and the third transaction, and commits the second. All three must be committed before the
+	// first vote. Galera loses a vote that falls into a change of the view, and hangs, so the second waits until node1 has left.
+	releaseSecond := r.holdOnOthers("row", "SET wsrep_on=0; BEGIN; SELECT id FROM shop.customers WHERE id = 7 FOR UPDATE;")
+	releaseFirst := r.holdOnOthers("tables", "FLUSH TABLES WITH READ LOCK;")
+	acknowledged := r.sql(0, `USE shop;
 		BEGIN; INSERT INTO orders SELECT seq, 1, 'new' FROM seq_101_to_107; UPDATE stock SET quantity = 93 WHERE id = 11; COMMIT;
 		UPDATE customers SET email = 'moved' WHERE id = 7;
-		BEGIN; UPDATE customers SET balance = balance - 70 WHERE id = 1; UPDATE orders SET state = 'paid' WHERE id = 101; COMMIT;` + selectStore)
-	require.NoError(t, r.Nodes[1].WaitMembers(t.Context(), 2))
+		BEGIN; UPDATE customers SET balance = balance - 70 WHERE id = 1; UPDATE orders SET state = 'paid' WHERE id = 101; COMMIT;`+selectStore)
+	releaseFirst()
+	r.awaitMajority()
+	releaseSecond()
+	for _, n := range r.Nodes[1:] {
+		require.NoError(t, n.WaitMembers(t.Context(), 2))
+	}
 	majority := r.sql(1, selectStore)
 	require.Contains(t, majority, "moved")
 	require.NotContains(t, majority, "930")
