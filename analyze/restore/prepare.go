@@ -171,6 +171,24 @@ func (r *restoreRun) writeSQL() shell.Code {
 	return shell.And(shell.If(shell.Cmd("[ ! -e "+recovery.KeptSQL+" ]"), decode, shell.Code{}), shell.Cmd("rm -f "+recovery.DecodedSQL+" && ln "+recovery.KeptSQL+" "+recovery.DecodedSQL))
 }
 
+// firstView is how a dump begins the final definition of a view. All of those follow the tables of all databases.
+const firstView = `/^..!50001 CREATE ALGORITHM=/`
+
+// activateAccounts returns a filter that puts the accounts of the dump into effect before its first view, and the command that has to precede it.
+// A server refuses a view that uses a function or a view of an unknown definer. The inserted SQL has no quotes, so it cannot end a name or a string.
+func (r *restoreRun) activateAccounts() (before shell.Code, filter string) {
+	flush := "FLUSH PRIVILEGES;"
+
+	// The session keeps its static privileges. MySQL takes SYSTEM_USER from it if the dump's root@localhost lacks that, or is missing,
+	// and then refuses the views of administrators (measured with 9.6). So the privilege is in the table just while the server reads it.
+	if !r.isMariaDB() && !r.isBefore(8, 0) {
+		before = shell.Cmd(`echo "SET @u = _binary 'root', @h = _binary 'localhost', @p = _binary 'SYSTEM_USER';" >> replay.sql`)
+		flush = "INSERT IGNORE mysql.global_grants (user, host, priv) VALUES (@u, @h, @p); SET @added = ROW_COUNT(); " + flush +
+			" DELETE FROM mysql.global_grants WHERE @added AND (user, host, priv) = (@u, @h, @p);"
+	}
+	return before, "1," + firstView + "s" + firstView + flush + " &/"
+}
+
 // appendDump leaves out statements that would stop the load. A server without a provider refuses that of --galera-info, and the restore
 // begins a new history.
 func (r *restoreRun) appendDump() shell.Code {
@@ -190,10 +208,9 @@ func (r *restoreRun) appendDump() shell.Code {
 		filters = append(filters, `s/^[/*!0-9 ]*SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE=.NO_AUTO_VALUE_ON_ZERO/&,ALLOW_INVALID_DATES/`)
 	}
 
-	if len(filters) == 0 {
-		return recovery.Commandf("cat %s >> replay.sql", r.dump)
-	}
-	return shell.Filled("LC_ALL=C sed", recovery.Quote(strings.Join(filters, "; ")), recovery.Line("%s >> replay.sql", r.dump))
+	before, activation := r.activateAccounts()
+	script := strings.Join(append(filters, activation), "; ")
+	return shell.And(before, shell.Filled("LC_ALL=C sed", recovery.Quote(script), recovery.Line("%s >> replay.sql", r.dump)))
 }
 
 // decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.

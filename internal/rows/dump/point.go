@@ -202,6 +202,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))
 	add(j.PutBack != "" && len(j.Plan.Children()) > 0, "Foreign keys lead from %s to these tables. If a cascade has reached those, add them to --table.",
 		join(j.Plan.Children()))
+	add(len(j.Plan.KeptSequences) > 0, "Sequences keep their live values, so this leaves out %s.", join(j.Plan.KeptSequences))
 	add(j.PutBack == pointintime.CountOnly, "The load changes no live row. It counts the rows that the live tables lack, and those that differ.")
 	add(j.PutBack == pointintime.MissingRows,
 		"The load inserts the rows that the live tables lack, also those that were deleted on purpose. It lists those that differ.")
@@ -210,7 +211,7 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	add(j.PutBack == pointintime.AllRows,
 		"The load inserts the rows that the live tables lack, and discards all later updates of the others. It saves their live values.")
 	if triggers := j.Plan.Triggers(j.PutBack); len(triggers) > 0 && (j.IsLive() || j.Plan.IsUndo()) {
-		add(true, "A load stops if it would fire the %s %s. To skip a trigger in the load, %s.%s",
+		add(true, "A load stops if it would fire the %s %s. To skip a trigger in the load, %s. Afterwards, check any totals that it keeps.%s",
 			prose.Verb(len(triggers), "trigger", "triggers"), prose.JoinFirst(triggers, shown), pointintime.SkipTriggers,
 			prose.If(j.Plan.MayFireTriggers(j.PutBack), " To fire triggers that only add rows, such as audit rows, a second time, add --init-command='%s'.",
 				pointintime.FireTriggers))

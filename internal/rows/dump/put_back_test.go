@@ -295,3 +295,25 @@ func TestPutBackRefusesOtherFlags(t *testing.T) {
 		assert.Contains(t, message, refusal)
 	}
 }
+
+func TestPutBackLeavesSequencesAlone(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, realserver.Options{})
+	s.sql(`CREATE DATABASE shop; USE shop; CREATE SEQUENCE numbers NOCACHE;
+		CREATE TABLE invoices (id INT PRIMARY KEY DEFAULT NEXTVAL(numbers), cents INT); INSERT INTO invoices (cents) VALUES (10), (20)`)
+	s.shell(s.folder, "dump --single-transaction --databases shop > shop-1.sql")
+	s.sql("INSERT INTO shop.invoices (cents) VALUES (30)")
+
+	for _, selected := range []string{"shop.invoices", "shop.*"} {
+		s.sql("DELETE FROM shop.invoices WHERE id = 1")
+		sql, screen := run(t, 0, "dump", s.folder, "--table", selected, "--put-back", "missing")
+		assert.Equal(t, selected == "shop.*", strings.Contains(screen, "shop.numbers"), screen)
+
+		s.sql(sql)
+		assert.Equal(t, "1\t10\n2\t20\n3\t30\n", s.sql("SELECT * FROM shop.invoices ORDER BY 1"))
+	}
+	assert.Equal(t, "4\n", s.sql("SELECT NEXTVAL(shop.numbers)"))
+
+	_, screen := run(t, 4, "dump", s.folder, "--table", "shop.numbers", "--put-back", "missing")
+	assert.Contains(t, screen, "is a sequence")
+}

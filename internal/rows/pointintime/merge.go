@@ -154,7 +154,8 @@ func (s *stage) refuseUnmergeable() {
 	// A second load would reverse what clients have written since the first, wherever that looks like the mistake.
 	s.run("SET @found = (SELECT COUNT(*) FROM information_schema.tables WHERE %s)", isTable(Name{s.results(), "summary"}))
 	s.execute(fmt.Sprintf("IF(@found, 'SELECT COUNT(*) INTO @found FROM %s.summary', NULL)", s.results()))
-	s.stopIf("''", "DUAL WHERE @found", "this file has been loaded already; see "+s.results()+".summary")
+	again := prose.If(s.PutBack != "", "; to repeat it: drop that database")
+	s.stopIf("''", "DUAL WHERE @found", "this file has been loaded already; see "+s.results()+".summary"+again)
 }
 
 func (s *stage) refuseEarlierLoad() {

@@ -101,6 +101,8 @@ type Plan struct {
 	Origin replay.Origin
 	// Later has the statements that an undo leaves, and that may have written rows of the mistake.
 	Later shapes.Later
+	// KeptSequences are selected, and stay as the server has them. See LeaveOutSequences.
+	KeptSequences []Name
 
 	tables     []*table
 	unreplayed []*table // see Unreplayed

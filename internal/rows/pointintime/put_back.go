@@ -1,9 +1,11 @@
 package pointintime
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/lastwrite/lastwrite/kit/escape"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
 	"github.com/lastwrite/lastwrite/parse/mysql/tabledef"
@@ -24,6 +26,19 @@ const (
 const putBackProcedures = "9_put_back.sql"
 
 const differencesTable = "differences (number INT PRIMARY KEY, missing_rows BIGINT, differing_rows BIGINT)"
+
+// LeaveOutSequences is for a load that puts rows back, which bring their own values.
+// A sequence that went back would hand out its numbers again.
+func (p *Plan) LeaveOutSequences() error {
+	isSequence := func(t *table) bool { return t.isSequence }
+	p.KeptSequences = lists.Map(lists.Where(slices.Concat(p.tables, p.unreplayed), isSequence), func(t *table) Name { return t.name() })
+	p.tables, p.unreplayed = slices.DeleteFunc(p.tables, isSequence), slices.DeleteFunc(p.unreplayed, isSequence)
+
+	if len(p.KeptSequences) > 0 && len(p.tables)+len(p.unreplayed) == 0 {
+		return fmt.Errorf("%s is a sequence, which --put-back leaves as it is; select the tables that use it", escape.Text(p.KeptSequences[0].String()))
+	}
+	return nil
+}
 
 // compareWithLive takes the live tables as the later state, and prints the counts before any row changes.
 // The transaction compares each live row again, so it withholds one that a client writes meanwhile.

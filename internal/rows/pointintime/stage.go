@@ -180,7 +180,7 @@ func (p *Plan) Check(to Destination) error {
 
 	needed, _ := needsOf(p.tables)
 	for _, t := range slices.Concat(needed, p.unreplayed) {
-		if to.IsLive() && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
+		if to.Replaces && t.isSelected && (t.isSequence || slices.Contains(t.features, "NEXTVAL")) {
 			return fmt.Errorf("%s is or uses a sequence, which %s does not support; make a copy with --into", t.name(), to.Flag())
 		}
 		if to.IsLive() && t.assumedCollation != "" {

@@ -69,3 +69,22 @@ func TestRehearsalsOfALiveServer(t *testing.T) {
 		rehearsalOf(t, source, "physical").expect(4, "the server rejects an option", "--", "--no-such-option")
 	})
 }
+
+// One database sorts before mysql, and one after it.
+const viewsOfAnAccount = `CREATE DATABASE barn; CREATE DATABASE yard; CREATE USER app@localhost; GRANT ALL ON *.* TO app@localhost;
+	CREATE TABLE barn.bales (id INT PRIMARY KEY); INSERT INTO barn.bales VALUES (1);
+	CREATE DEFINER = app@localhost FUNCTION barn.twice(n INT) RETURNS INT DETERMINISTIC RETURN n * 2;
+	CREATE DEFINER = app@localhost VIEW barn.doubled AS SELECT barn.twice(id) AS n FROM barn.bales;
+	CREATE DEFINER = app@localhost VIEW yard.again AS SELECT barn.twice(n) AS n FROM barn.doubled`
+
+func TestViewsLoadWithTheAccountsOfTheirDump(t *testing.T) {
+	fixtures.Program(t, "mariadb-dump")
+	node := realserver.Available(t).NewCluster(t, 1, realserver.Options{}).Nodes[0]
+	require.NoError(t, node.Bootstrap(t.Context()))
+	source := cutTrial{t, node, t.TempDir(), build.LocalProgramOr(t, "")}
+	source.sql(viewsOfAnAccount)
+	source.shell(`mkdir whole && mariadb-dump "$@" -A --routines > whole/all.sql`)
+	require.NoError(t, node.Stop(t.Context()))
+
+	rehearsalOf(t, source, "whole").expect(0, "run your query", "--query", "SELECT n = 4 FROM yard.again")
+}

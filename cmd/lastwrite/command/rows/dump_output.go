@@ -70,6 +70,7 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 		}
 		p.Line("To insert the missing rows, or only those that meet --where CONDITION%s:", also)
 		p.Line("%s | %s", in.env.LineWith("--put-back", string(next)), prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"))
+		p.Line("After a wrong UPDATE, use --put-back all: it also resets the rows that differ.")
 	}
 	return summary.IsComplete(), summary.InputError
 }

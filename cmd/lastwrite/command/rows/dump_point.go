@@ -123,6 +123,11 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	} else if err != nil {
 		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
 	}
+	if o.PutBack != "" {
+		if err := plan.LeaveOutSequences(); err != nil {
+			return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
+		}
+	}
 	if err := cmp.Or(in.refuseOtherEngines(backup, plan), plan.Check(o.destination()),
 		in.checkOmissions(source, plan.Origins()), in.refuseNamesakes(plan)); err != nil {
 		return nil, &invocation.Exit{Status: invocation.ExitIncomplete, Err: err}
