@@ -220,6 +220,7 @@ func (p *parser) noteStatement(line []byte) *table {
 		p.HasObjects = true
 	case createObject.Match(line) && !hasPrefix(line, "CREATE DATABASE "):
 		p.HasObjects = true
+		p.accounts.note(line)
 	case p.isOtherProgram():
 		p.noteEnding(line)
 	case hasPrefix(line, alterKeys):

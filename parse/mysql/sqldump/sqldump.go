@@ -34,7 +34,7 @@ type Summary struct {
 
 	Databases     int      // that it selects; with 0, the client has to name one
 	DatabaseNames []string // those that it selects, or else the one in its header; sorted
-	HasUsers      bool     // the database mysql is one of them
+	HasUsers      bool     // the database mysql is one of them, and a new server can take its accounts
 	IsGalera      bool     // it has the table mysql.wsrep_cluster
 
 	Application, System Contents // System is the server's own databases
@@ -179,7 +179,7 @@ func readAfter(defined Columns, r io.Reader, splitter *splitter) (*parser, error
 	if p.in.zeroLine > 0 {
 		s.Flaw = Flaw{ZeroBytes, p.in.zeroLine}
 	}
-	s.HasUsers = slices.Contains(s.DatabaseNames, "mysql")
+	s.HasUsers = slices.Contains(s.DatabaseNames, "mysql") && !p.accountsStopLoad()
 	if !errors.Is(p.in.err, io.EOF) {
 		s.IsComplete = false
 		return p, p.in.err

@@ -56,6 +56,8 @@ type parser struct {
 
 	defined  Columns   // of a table that it has rows of, and does not create
 	splitter *splitter // nil unless the statements are wanted
+
+	accounts accountStatements
 }
 
 // A syntax is what earlier statements have decided about the reading of the next.
