@@ -14,6 +14,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/phrase"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -101,6 +102,7 @@ func TestGivenDatabaseIsCompared(t *testing.T) {
 		effects[l.Effect] = append(effects[l.Effect], l.Names...)
 	}
 	assert.Equal(t, map[analyze.ObjectEffect][]string{analyze.ObjectDisappears: {"mail"}, analyze.ObjectReturns: {"old"}}, effects)
+	assert.Equal(t, []string{"Missing afterwards: at least 1 instance.", "No longer deleted: at least 1 instance."}, phrase.ObjectCounts(&c, &c.Plans[0]))
 
 	c = analyzetest.Nodes{"n": after}.Run(t, systems.All(), restore)[0]
 	assert.Contains(t, c.Plans[0].Unproven, "has the same objects")

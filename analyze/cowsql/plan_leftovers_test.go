@@ -13,6 +13,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/analyzetest"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/pipeline"
 	"github.com/lastwrite/lastwrite/analyze/systems"
 	"github.com/lastwrite/lastwrite/fixtures/raftlog"
@@ -59,6 +60,23 @@ func TestDirectoryThatARecoverySetAside(t *testing.T) {
 				assert.Contains(t, allCommands(p), aside+"-2", "the present directory must not take the name of the original")
 			}
 		})
+	}
+}
+
+func TestDirectoryThatWasDeletedAfterARecovery(t *testing.T) {
+	original := withInstances(t, 1, "web")
+	files := withSibling(withoutGlobal(original), original, "global.before-recovery")
+	begun := collectedAt.Add(-time.Hour)
+
+	for finished, state := range map[time.Time]string{{}: "is unfinished", begun: "was set aside by an earlier recovery"} {
+		record := nodestate.Record{System: "cowsql", Script: "1", Begun: begun, Finished: finished}
+		facts := &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Time: collectedAt, Records: []nodestate.Record{record}}
+		c := judgeHosts(t, analyze.Options{}, &collectedHost{analyzetest.Source{Node: "host", Dir: files}, analyze.Host{Stopped: true, Facts: facts}})
+
+		title := c.Plans[0].Title
+		assert.Contains(t, title, state)
+		assert.Equal(t, finished.IsZero(), strings.Contains(title, "is unfinished"), title)
+		assert.NotRegexp(t, "^(An earlier|The directory)", title, "a headline can put a condition before it")
 	}
 }
 

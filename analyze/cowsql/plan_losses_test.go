@@ -51,6 +51,47 @@ func TestLossCountsEveryIndex(t *testing.T) {
 	}
 }
 
+func TestCrashWithoutOpenSegments(t *testing.T) {
+	const (
+		at      = "2026-01-05T10:00:00+0000 server1 systemd[1]: "
+		start   = at + "Starting incus.service - Incus - Main daemon...\n"
+		run     = start + at + "Started incus.service - Incus - Main daemon.\n"
+		stop    = at + "Stopping incus.service - Incus - Main daemon...\n"
+		stopped = at + "Stopped incus.service - Incus - Main daemon.\n"
+		kill    = at + "incus.service: Main process exited, code=killed, status=9/KILL\n" + at + "incus.service: Failed with result 'signal'.\n"
+	)
+	whole := standalone(t)
+	maps.DeleteFunc(whole, func(name string, _ *fstest.MapFile) bool { return strings.HasPrefix(name, globalDir+"open-") })
+	short := maps.Clone(whole)
+	maps.DeleteFunc(short, func(name string, _ *fstest.MapFile) bool {
+		return strings.HasPrefix(name, globalDir+"0") && name >= dumpSegment
+	})
+
+	for name, tt := range map[string]struct {
+		files                    fstest.MapFS
+		log                      string
+		isUnknown, comparesPools bool
+	}{
+		"a crash":                        {whole, run + kill, true, true},
+		"a clean stop":                   {whole, run + stop + stopped, false, false},
+		"a shutdown that was killed":     {whole, run + stop + kill, false, false},
+		"a start after the crash":        {whole, run + kill + start + kill, false, false},
+		"no log":                         {whole, "", false, false},
+		"db.bin is newer, after a kill":  {short, run + stop + kill, true, true},
+		"db.bin is newer, without a log": {short, "", false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			host := below("var/lib/incus", tt.files)
+			host["var/log/incus/incusd.log"] = file([]byte(tt.log))
+
+			p := judge(t, map[string]fstest.MapFS{"server1": host}).Plans[0]
+			assert.Equal(t, tt.isUnknown, strings.Contains(p.Unproven, "open-* files are missing"), p.Unproven)
+			assert.Equal(t, tt.comparesPools, strings.Contains(allCommands(p), "recover can import"), p.Title)
+		})
+	}
+}
+
 func TestSnapshotWithoutAnySegmentIsNotFine(t *testing.T) {
 	files := loaded(t, "disk-full-single-node", "n1", "")
 	maps.DeleteFunc(files, func(name string, _ *fstest.MapFile) bool {

@@ -35,26 +35,48 @@ func ObjectLosses(c *analyze.Cluster, isFull bool) (sentences []string) {
 		plans = []string{c.Plans[0].ID}
 	}
 	shown := lists.Where(c.ObjectLosses, func(l analyze.ObjectLoss) bool { return slices.Contains(plans, l.Plan) })
-	headings := map[analyze.ObjectEffect]string{
-		analyze.ObjectDisappears: "missing afterwards", analyze.ObjectReverts: "back to an earlier state", analyze.ObjectReturns: "no longer deleted",
-		analyze.ObjectIsDoubted: "possibly outdated",
-	}
+	headings := effectHeadings()
 	isStillRunning := c.Answer.Kind == analyze.Wait && slices.ContainsFunc(c.Nodes, func(n *analyze.Node) bool { return n.Running })
 	if isStillRunning { // the repair is yet to come
 		headings[analyze.ObjectDisappears] = "missing now"
 	}
 	for _, plan := range plans {
 		own := lists.Where(shown, func(l analyze.ObjectLoss) bool { return l.Plan == plan })
-		for _, effect := range lists.Distinct(own, func(l analyze.ObjectLoss) analyze.ObjectEffect { return l.Effect }) {
-			losses := lists.Where(own, func(l analyze.ObjectLoss) bool { return l.Effect == effect })
-			sentences = append(sentences, sentence(prose.If(len(plans) > 1, "with --plan %s, ", plan)+headings[effect]+": at least "+objectList(losses, isFull)))
-		}
+		sentences = append(sentences, effectSentences(prose.If(len(plans) > 1, "with --plan %s, ", plan), own, headings, isFull)...)
 	}
 	if slices.ContainsFunc(shown, func(l analyze.ObjectLoss) bool { return l.Table == "" && len(l.Names) == 0 }) {
 		sentences = append(sentences, "For the names, analyze the directories with --redact none.")
 	}
 	if tool := ImportCommand(c); tool != "" && !isStillRunning && mayMissStorageRecords(c, shown) {
 		sentences = append(sentences, "Once the daemon runs, \""+tool+"\" can import missing instances and volumes from their storage pools.")
+	}
+	return sentences
+}
+
+// ObjectCounts says in sentences how many objects of each kind a plan costs. It has no names, because they are row values.
+func ObjectCounts(c *analyze.Cluster, p *analyze.Plan) []string {
+	var counts []analyze.ObjectLoss
+	for _, l := range c.ObjectLosses {
+		if l.Plan == p.ID {
+			l.Names = nil
+			counts = append(counts, l)
+		}
+	}
+	return effectSentences("", counts, effectHeadings(), true)
+}
+
+func effectHeadings() map[analyze.ObjectEffect]string {
+	return map[analyze.ObjectEffect]string{
+		analyze.ObjectDisappears: "missing afterwards", analyze.ObjectReverts: "back to an earlier state", analyze.ObjectReturns: "no longer deleted",
+		analyze.ObjectIsDoubted: "possibly outdated",
+	}
+}
+
+// effectSentences returns a sentence for each effect among the losses of one plan.
+func effectSentences(lead string, all []analyze.ObjectLoss, headings map[analyze.ObjectEffect]string, isFull bool) (sentences []string) {
+	for _, effect := range lists.Distinct(all, func(l analyze.ObjectLoss) analyze.ObjectEffect { return l.Effect }) {
+		losses := lists.Where(all, func(l analyze.ObjectLoss) bool { return l.Effect == effect })
+		sentences = append(sentences, sentence(lead+headings[effect]+": at least "+objectList(losses, isFull)))
 	}
 	return sentences
 }

@@ -48,6 +48,9 @@ func (r *Recovery) approval() (lines []string) {
 	if losses := phrase.Losses(answer); losses != "" {
 		paragraph(losses)
 	}
+	for _, count := range phrase.ObjectCounts(r.Cluster, r.Plan) {
+		paragraph(count)
+	}
 	for _, row := range restoreRows(r.Plan) {
 		paragraph(row)
 	}

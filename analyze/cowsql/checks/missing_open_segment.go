@@ -76,7 +76,12 @@ func IsMissingLogFiles(m *state.Member, needsMetadata bool) bool {
 	}
 	hasHadLog := m.Server != nil && state.IsVoter(*m.Server) || len(metadata) > 0
 	isEmpty := m.Node.Position.Index == 0 && !m.IsSpare() && !m.WaitsToJoin()
-	return isEmpty && hasHadLog || missingOpenSegment(m) != "" || emptiedOpenSegment(m) != nil
+	return isEmpty && hasHadLog || LacksUsedOpenSegment(m)
+}
+
+// LacksUsedOpenSegment reports whether the remaining open segments show that the used one was deleted or emptied.
+func LacksUsedOpenSegment(m *state.Member) bool {
+	return missingOpenSegment(m) != "" || emptiedOpenSegment(m) != nil
 }
 
 // closedForSnapshot reports whether a snapshot explains why the last segment was closed

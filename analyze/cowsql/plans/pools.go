@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
@@ -21,7 +22,7 @@ const poolDirectories = "SELECT iif(i.type, 'virtual-machines/', 'containers/') 
 	"FROM instances i JOIN projects p ON p.id = i.project_id " +
 	"UNION SELECT 'custom/' || p.name || '_' || v.name FROM storage_volumes v JOIN projects p ON p.id = v.project_id"
 
-// comparePools ends a draft of Incus or LXD that gives up writes with a step that names what only the storage pools, or only the database, have.
+// comparePools ends a draft of Incus or LXD that may give up writes with a step that names what only the storage pools, or only the database, have.
 func comparePools(g *state.Group, d *plan.Draft) {
 	base := g.Member(d.Base)
 	if base == nil || !base.IsIncusOrLXD() || !mayForgetObjects(g, d) {
@@ -45,7 +46,19 @@ func mayForgetObjects(g *state.Group, d *plan.Draft) bool {
 	found := foundStateOf(g, d)
 	isOfClient := func(l analyze.Loss) bool { return !l.Uncommitted }
 	isOtherState := found != nil && !found.IsProven || d.Restored || g.Options.Database != nil
-	return isOtherState || slices.ContainsFunc(d.KnownLosses(), isOfClient)
+	return isOtherState || slices.ContainsFunc(d.KnownLosses(), isOfClient) || mayLackLastWrites(g, d)
+}
+
+// mayLackLastWrites reports whether the loss of a single server depends on segments that are known to be missing.
+func mayLackLastWrites(g *state.Group, d *plan.Draft) bool {
+	base := g.Member(d.Base)
+	if len(g.Members) > 1 || base.HasPeers() {
+		return false
+	}
+
+	// The routine condition also fits a clean stop, but that leaves no db.bin which is newer than the log.
+	isDoubt := func(x analyze.Premise) bool { return !x.IsRoutine || hasDumpAfterLog(g, base) }
+	return slices.ContainsFunc(logEndPremises(g, base), isDoubt) || checks.LacksUsedOpenSegment(base)
 }
 
 // listDifferences lists the instances without a directory only if hasAllInstances: a member of a cluster lacks those of the others.

@@ -10,6 +10,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/answer"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/checks"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/analyze/internal/do"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -52,7 +53,7 @@ func earlyEndPremises(g *state.Group) []analyze.Premise {
 
 // logEndPremises returns the condition under which the log of a single server has its last writes. Without its open
 // segments, the directory of a crashed server equals that of a clean stop, and no peer can show the difference.
-func logEndPremises(m *state.Member) []analyze.Premise {
+func logEndPremises(g *state.Group, m *state.Member) []analyze.Premise {
 	if len(m.Log.Repeats) > 0 {
 		old := m.Log.Repeats[0].File
 		return []analyze.Premise{analyze.LatestState.Of("").Assumed("the old "+old+" has not overwritten a later one", m.QuoteFile(old, "")...)}
@@ -61,6 +62,11 @@ func logEndPremises(m *state.Member) []analyze.Premise {
 	isWitnessed := m.IsInPlace() && (m.Node.Running || m.Node.Observed.WasStoppedCleanly())
 	if isWitnessed || m.HasCurrentOpenSegment() {
 		return nil
+	}
+
+	if lacksSegmentsOfCrash(g, m) {
+		doubt := analyze.LatestState.Of("").Unknown(m.Name()+" crashed, and its open-* files are missing", m.Itself("no open segment")...)
+		return []analyze.Premise{doubt.EndedBy("look for open-* files on the host")}
 	}
 
 	// A server keeps entries behind its own snapshot (cowsql/raft src/uv_snapshot.c uvRemoveOldSegmentsAndSnapshots).
@@ -74,6 +80,32 @@ func logEndPremises(m *state.Member) []analyze.Premise {
 		condition = condition.EndedBy(daemonLogRequest(m))
 	}
 	return []analyze.Premise{condition}
+}
+
+// lacksSegmentsOfCrash reports whether the last run of a server has crashed, and so has left open segments, of which none is there.
+func lacksSegmentsOfCrash(g *state.Group, m *state.Member) bool {
+	history := m.Node.Observed.History
+	served := history.Served()
+	if len(m.Open) > 0 || !m.IsInPlace() || served == nil || served.State != startlog.Crashed {
+		return false
+	}
+
+	// A later start closes them, even if it fails. A recovery installs a directory that has none.
+	snapshot := m.NewestSnapshot()
+	isImported := snapshot != nil && snapshot.IsImported() && len(m.Closed) == 0
+	if len(history.Attempts) > 1 || isImported || hasUnfinishedScript(m.Node) {
+		return false
+	}
+
+	// A shutdown may have closed them before it was killed. The log would then have all writes of db.bin.
+	return served.EndedBy != startlog.Operator || hasDumpAfterLog(g, m)
+}
+
+// hasDumpAfterLog reports whether db.bin has writes after the end of the log. NewerDump omits one that the usual repair installs.
+func hasDumpAfterLog(g *state.Group, m *state.Member) bool {
+	isInstalledWithoutGap := m.Best != nil && m.Best.Dump != nil && len(m.Log.Holes) == 0
+	isAhead := m.Database != nil && checks.HasDumpAheadOf(m, m.Database.Log)
+	return isInstalledWithoutGap && isAhead || checks.NewerDump(g, m) != nil
 }
 
 // daemonLogRequest asks for the log that could show a clean stop. It returns "" if the input has the last run that served.

@@ -26,14 +26,23 @@ func droppedSentence(m *state.Member) string {
 	return fmt.Sprintf("A start of %s%s dropped a damaged segment with its writes", prose.Name(m.Name()), when)
 }
 
-// tellDropped adds sentences on a dropped segment to a title. A repair with a loss follows "If there is no backup", so they come after it.
+// tellDropped adds sentences on a dropped segment to a title.
 func tellDropped(d *plan.Draft, state, advice string) {
-	if d.Kind == analyze.Begin || len(d.KnownLosses()) == 0 {
+	if d.Kind == analyze.Begin {
 		d.Title.SetOpening(advice)
+		advice = ""
+	}
+	tellState(d, state)
+	d.Title.Suffix += prose.If(advice != "", ". %s", advice)
+}
+
+// tellState adds a sentence on what is the matter to a title. A repair follows "If there is no backup" once any loss or doubt
+// is added to it, so the sentence comes after its instructions.
+func tellState(d *plan.Draft, state string) {
+	if d.Kind == analyze.Begin || d.Kind == analyze.Fine {
 		d.Title.Tell(state)
 	} else {
 		d.Title.Remark(state)
-		d.Title.Suffix += prose.If(advice != "", ". %s", advice)
 	}
 }
 

@@ -362,7 +362,7 @@ func (server *singleServer) Drafts() []plan.Draft {
 			d := &s.drafts[i]
 			server.accountForOthers(s, d)
 			if len(d.Nodes) > 0 && len(d.Losses) == 0 {
-				d.Premises = append(d.Premises, logEndPremises(s.Member)...)
+				d.Premises = append(d.Premises, logEndPremises(s.Group, s.Member)...)
 			}
 		}
 		if s == best {

@@ -6,28 +6,43 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/cowsql/hostlayout"
 )
 
-// NameUnfinishedRecovery begins the title of a draft with the trace of a recovery that stopped halfway on a host, and reports whether
+// NameUnfinishedRecovery adds to the title of a draft the trace of a recovery that may have stopped halfway on a host, and reports whether
 // there is one. used is the directory that the draft continues from, one of the host's directories.
 func NameUnfinishedRecovery(d *plan.Draft, used *state.Model, directories []*state.Model) bool {
 	staged := lists.First(directories, func(m *state.Model) bool { return m.IsLeftover(hostlayout.Staged) })
 	isDamagedSince := slices.ContainsFunc(directories, func(m *state.Model) bool { return m.IsInPlace() && m.HasWrites() && !m.Load.Starts() })
+	isSetAside := used.IsLeftover(hostlayout.SetAside) && !isDamagedSince
 	var trace string
 	switch {
-	case used.IsLeftover(hostlayout.SetAside) && !isDamagedSince:
+	case isSetAside && slices.ContainsFunc(directories, hasOnlyFinishedScripts): // its directory may have been deleted long after that recovery
+		tellState(d, fmt.Sprintf("The directory %s was set aside by an earlier recovery of %s", used.SourceName(), prose.Name(used.Node.Name)))
+		return true
+	case isSetAside:
 		trace = "the database is in " + used.SourceName()
 	case staged != nil && d.Kind != analyze.Begin && d.Kind != analyze.Fine:
 		trace = "it did not install " + staged.SourceName()
 	default:
 		return false
 	}
-	d.Title.Tell(fmt.Sprintf("An earlier recovery of %s is unfinished: %s", prose.Name(used.Node.Name), trace))
+	tellState(d, fmt.Sprintf("An earlier recovery of %s is unfinished: %s", prose.Name(used.Node.Name), trace))
 	return true
+}
+
+func hasOnlyFinishedScripts(m *state.Model) bool {
+	facts := m.Node.Observed.Facts
+	return facts != nil && len(facts.Records) > 0 && !hasUnfinishedScript(m.Node)
+}
+
+func hasUnfinishedScript(n *analyze.Node) bool {
+	facts := n.Observed.Facts
+	return facts != nil && slices.ContainsFunc(facts.Records, func(r nodestate.Record) bool { return r.Finished.IsZero() })
 }
 
 // DoubtOriginals makes the loss of a cluster's draft conditional if a recovery has set aside writes that the base lacks.

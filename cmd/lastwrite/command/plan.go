@@ -251,7 +251,7 @@ func printPlan(env invocation.Env, c *analyze.Cluster, p *analyze.Plan) {
 	if len(p.StatedLosses()) == 0 {
 		invocation.PrintFolded(env, "", escape.Text(lossSentence(c, p)))
 	}
-	printCosts(env, p)
+	printCosts(env, c, p)
 }
 
 // printNeedOfNewCopy takes the place of commands that repair would refuse.
@@ -291,15 +291,23 @@ func lossText(l analyze.Loss) string {
 }
 
 // printCosts lists the losses and warnings of a plan.
-func printCosts(env invocation.Env, p *analyze.Plan) {
+func printCosts(env invocation.Env, c *analyze.Cluster, p *analyze.Plan) {
 	for _, l := range p.StatedLosses() {
 		invocation.PrintFolded(env, "  loses  ", escape.Text(lossText(l)))
 	}
+	printObjectCounts(env, c, p)
 	for _, rule := range phrase.Rules(p.Procedure.Never) {
 		invocation.PrintFolded(env, "  NEVER  ", escape.Text(rule))
 	}
 	for _, t := range planNotes(p.Installed()) {
 		invocation.PrintFolded(env, "  note   ", escape.Text(t))
+	}
+}
+
+// printObjectCounts continues the list of losses.
+func printObjectCounts(env invocation.Env, c *analyze.Cluster, p *analyze.Plan) {
+	for _, count := range phrase.ObjectCounts(c, p) {
+		invocation.PrintFolded(env, "         ", escape.Text(count))
 	}
 }
 

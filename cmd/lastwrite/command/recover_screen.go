@@ -36,6 +36,7 @@ func printScriptSummary(env invocation.Env, c *analyze.Cluster, r *script.Recove
 	for _, text := range losses {
 		invocation.PrintFolded(env, "  loses  ", escape.Text(r.Labels.In(text)))
 	}
+	printObjectCounts(env, c, p)
 	for _, rule := range phrase.Rules(p.Never) {
 		invocation.PrintFolded(env, "  NEVER  ", escape.Text(r.Labels.In(rule)))
 	}

@@ -64,7 +64,7 @@ func repairRecommended(ctx context.Context, env invocation.Env, args []string, o
 	printSubstitute(env, c, p, o.Choose)
 	invocation.PrintFolded(env, "", escape.Text(p.Title))
 	invocation.PrintFolded(env, "", escape.Text(lossSentence(c, p)))
-	printCosts(env, p)
+	printCosts(env, c, p)
 	for _, run := range p.Save {
 		fmt.Fprintf(env.Stdout, "  save   %s\n", escape.Text(run))
 	}
