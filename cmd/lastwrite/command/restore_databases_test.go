@@ -297,6 +297,39 @@ func TestUndoOffersTheChildrenInOtherDumps(t *testing.T) {
 	assert.Contains(t, messages, " --table shop.t --table archive.t --table billing.t --put-back count")
 }
 
+func TestPrintedCommandsSelectTheWholeCascade(t *testing.T) {
+	table := func(name, parent, rule string) string {
+		key := prose.If(parent != "", ",\n  FOREIGN KEY (`a`) REFERENCES %s (`id`) ON DELETE %s", parent, rule)
+		return "CREATE TABLE `" + name + "` (\n  `id` int,\n  `a` int,\n  PRIMARY KEY (`id`)" + key + "\n) ENGINE=InnoDB;\n" +
+			"INSERT INTO `" + name + "` VALUES (7,7);\n"
+	}
+	database := func(name string) string {
+		return "-- Current Database: `" + name + "`\nCREATE DATABASE `" + name + "`;\nUSE `" + name + "`;\n"
+	}
+	shop := database("shop") + table("orders", "", "") + table("tickets", "`orders`", "SET NULL") +
+		table("replies", "`tickets`", "CASCADE") + table("holds", "`orders`", "RESTRICT")
+	billing := database("billing") + table("invoices", "`shop`.`orders`", "CASCADE") + table("payments", "`invoices`", "CASCADE")
+	const added = " --table billing.invoices --table billing.payments --table shop.tickets"
+
+	for form, dumps := range map[string]map[string]string{"one dump": {"all": billing + shop}, "a dump for each": {"shop": shop, "billing": billing}} {
+		folder := t.TempDir()
+		for name, body := range dumps {
+			text := "-- MariaDB dump 10.19\n-- Host: localhost    Database: " + prose.If(name != "all", "%s", name) +
+				"\n-- Server version\t10.11.19-MariaDB\n" + body + closingLine
+			require.NoError(t, os.WriteFile(filepath.Join(folder, name+"-2027-01-04.sql"), []byte(text), 0o600))
+		}
+
+		_, _, messages := cli.Run(t, "undo", folder, "--table", "shop.orders")
+		assert.Contains(t, messages, " --table shop.orders"+added+" --put-back count", form)
+
+		_, _, messages = cli.Run(t, "dump", folder, "--table", "shop.orders", "--put-back", "count")
+		assert.Contains(t, messages, " --put-back linked"+added+" | mariadb", form)
+
+		_, _, messages = cli.Run(t, "dump", folder, "--table", "shop.orders", "--put-back", "count", "--where", "id = 7")
+		assert.Contains(t, messages, " --put-back missing | mariadb", form)
+	}
+}
+
 func TestPutBackGivesTheCommandWithoutOtherEngines(t *testing.T) {
 	folder := t.TempDir()
 	const tables = "CREATE TABLE `hits` (\n  `a` int,\n  PRIMARY KEY (`a`)\n) ENGINE=MyISAM;\nINSERT INTO `hits` VALUES (1);\n"

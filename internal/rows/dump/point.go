@@ -200,8 +200,9 @@ func (j Staged) notes(result *pointintime.Result) (notes []string) {
 	add(j.Replaces, "The load saves the present rows in %s. It removes the rows that were inserted after the point, and prints how many; "+
 		"lastwrite undo keeps them.", join(result.Saved))
 	add(j.Replaces && len(j.Plan.Children()) > 0, "It stops if a row of %s would lose its parent.", join(j.Plan.Children()))
-	add(j.PutBack != "" && len(j.Plan.Children()) > 0, "Foreign keys lead from %s to these tables. If a cascade has reached those, add them to --table.",
-		join(j.Plan.Children()))
+	if j.PutBack != "" && len(j.Plan.Children()) > 0 {
+		add(true, "Foreign keys lead from %s to these tables. If a cascade has reached those, add them to --table.", join(j.Plan.Descendants()))
+	}
 	add(len(j.Plan.KeptSequences) > 0, "Sequences keep their live values, so this leaves out %s.", join(j.Plan.KeptSequences))
 	add(j.PutBack == pointintime.CountOnly, "The load changes no live row. It counts the rows that the live tables lack, and those that differ.")
 	add(j.PutBack == pointintime.MissingRows,

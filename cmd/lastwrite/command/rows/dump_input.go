@@ -40,9 +40,11 @@ type dumpInput struct {
 	analysis  *invocation.Analysis // nil for a single file
 	node      *analyze.Node
 	choice    choice.Tables
-	series    *dump.Series      // nil unless each database has its own dump
-	opened    *dump.Source      // of choice.Dump, if the caller has opened that
-	joined    []*backups.Backup // the dumps from which the stage takes other tables than those of choice.Dump
+	series    *dump.Series        // nil unless each database has its own dump
+	opened    *dump.Source        // of choice.Dump, if the caller has opened that
+	joined    []*backups.Backup   // the dumps from which the stage takes other tables than those of choice.Dump
+	traced    *pointintime.Backup // nil unless the tables are staged
+	arguments []string            // the paths, once traced is set
 	closers   []func()
 }
 

@@ -63,16 +63,27 @@ func (in *dumpInput) write(ctx context.Context, source *dump.Source, plan *point
 		p.Line("%s < %s", prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"), recovery.Words([]string{filepath.Join(o.Out, dump.StagedFile)}))
 	}
 	if o.destination().PutBack == pointintime.CountOnly && o.Out == "" && !o.Quiet {
-		p := invocation.Printer{Writer: in.env.Stderr}
-		next, also := pointintime.MissingRows, ""
-		if plan.ClearsReferences() {
-			next, also = pointintime.LinkedRows, ", and restore the references to them that ON DELETE SET NULL has cleared"
-		}
-		p.Line("To insert the missing rows, or only those that meet --where CONDITION%s:", also)
-		p.Line("%s | %s", in.env.LineWith("--put-back", string(next)), prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"))
-		p.Line("After a wrong UPDATE, use --put-back all: it also resets the rows that differ.")
+		in.printStepAfterCount(ctx, plan)
 	}
 	return summary.IsComplete(), summary.InputError
+}
+
+func (in *dumpInput) printStepAfterCount(ctx context.Context, plan *pointintime.Plan) {
+	p := invocation.Printer{Writer: in.env.Stderr}
+	added := in.uncountedCascade(ctx)
+	if len(added) > 0 {
+		p.Line("The next command adds %s that a cascade can reach. To count those too, run it with --put-back count first.", prose.Count(len(added), "table"))
+	}
+
+	// The plan does not have the keys of the added tables. Without SET NULL, linked does the same as missing.
+	next, also := pointintime.MissingRows, ""
+	if plan.ClearsReferences() || len(added) > 0 {
+		next, also = pointintime.LinkedRows, ", and restore the references to them that ON DELETE SET NULL has cleared"
+	}
+	p.Line("To insert the missing rows, or only those that meet --where CONDITION%s:", also)
+	p.Line("%s%s | %s", in.env.LineWith("--put-back", string(next)), invocation.RepeatFlag("--table", added),
+		prose.Either(plan.Origin.IsMySQL, "mysql", "mariadb"))
+	p.Line("After a wrong UPDATE, use --put-back all: it also resets the rows that differ.")
 }
 
 func (in *dumpInput) writeStream(ctx context.Context, w dumpWriter) (*dump.Summary, error) {

@@ -107,6 +107,7 @@ func (in *dumpInput) trace(ctx context.Context, source *dump.Source, paths []str
 	}
 	backup := source.Backup()
 	backup.MayBeEmpty = o.mayBeEmpty
+	in.traced, in.arguments = backup, paths
 	if p := in.choice.Point; p != nil {
 		backup.Position = positionOf(p)
 		backup.IsComplete = backup.IsComplete && (!p.Backup.IsPhysical() || !p.Backup.Record.Partial)
@@ -227,7 +228,8 @@ func (in *dumpInput) refuse(ctx context.Context, r *pointintime.Refusal, paths [
 		lines = append(lines, "nothing was written; for the tables as the backup has them, leave out --until")
 	}
 	if lacksLogs {
-		lines = append(lines, offerPutBack(p, "the last backup before that point", recovery.Words(paths)+in.options.InputFlags(), in.options.Tables))
+		selected := withCascade(in.options.Tables, in.traced.Links())
+		lines = append(lines, offerPutBack(p, "the last backup before that point", recovery.Words(paths)+in.options.InputFlags(), selected))
 	}
 	if patterns := in.options.patternsOfRest(r); len(patterns) > 0 {
 		lines = append(lines, "to write the other tables as of the point (views and routines only with NAME.*):", in.env.LineWith("--table", patterns...))

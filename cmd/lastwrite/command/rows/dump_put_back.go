@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -23,7 +23,6 @@ import (
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/parse/mysql/ddl"
-	"github.com/lastwrite/lastwrite/parse/mysql/sqldump"
 )
 
 func (o *dumpOptions) checkPutBack() error {
@@ -110,42 +109,94 @@ func refuseUndoWithoutLogs(ctx context.Context, env invocation.Env, args []strin
 		a.Close()
 	}
 
-	input := recovery.Words(args) + o.InputFlags()
 	_, isUndecided := errors.AsType[*invocation.UndecidedError](err)
 	advice := ""
-	children := childrenInOtherDumps(ctx, env, args, search, chosen.Point, o.Tables)
+	offer := countOffer{env: env, args: args, options: o, search: search, hasTime: hint == ""}
 	switch {
-	case err == nil && len(children) > 0 && (hint != "" || hasDumpForEach(ctx, env, args, search, slices.Concat(o.Tables, children))):
-		flags := prose.If(hint == "", "%s", recovery.Line(" --until %s --or-earlier", search.Until))
-		advice = "\nthe dumps of other databases have children of these tables; to count the rows that the backups have and the live tables lack:\n" +
-			countCommand(input+flags, slices.Concat(o.Tables, children), chosen.Point.Origin().IsMySQL) + hint
 	case err == nil && chosen.Point != nil:
-		advice = "\n" + offerPutBack(chosen.Point, which, input, o.Tables) + hint
+		advice = "\n" + offer.ofPoint(ctx, chosen.Point, which) + hint
 	case isUndecided && len(o.Tables) == 0:
 		advice = "\nto put back the rows of a backup instead, run undo again with --table 'DB.*'"
 	case isUndecided && hint == "" && hasDumpForEach(ctx, env, args, search, o.Tables):
-		advice = "\nto count the rows that the last backups before that time have and the live tables lack:\n" +
-			countCommand(input+recovery.Line(" --until %s --or-earlier", search.Until), o.Tables, false)
+		selected := withCascade(o.Tables, linksOfOtherDumps(ctx, env, args, search, nil))
+		advice = "\nto count the rows that the last backups before that time have and the live tables lack:\n" + offer.ofEachDatabase(args, selected, false)
 	case isUndecided:
-		advice = "\n" + offerChoices(undecided, input, o.Tables) + hint
+		advice = "\n" + offer.ofChoices(ctx, undecided) + hint
 	case chosen.Refusal != "":
 		advice = "\n" + chosen.Refusal
 	}
 	return &invocation.Exit{Status: invocation.ExitIncomplete, Err: cmp.Or(ctx.Err(), fmt.Errorf("%w%s", errNoTransactions, advice))}
 }
 
-// offerChoices returns a command for each backup that may be meant. The refusal may be nil.
-func offerChoices(refusal *backups.Refusal, input string, selected []string) string {
+// A countOffer writes the commands that undo prints if there are no logs.
+type countOffer struct {
+	env     invocation.Env
+	args    []string
+	options *invocation.ExtractOptions
+	search  invocation.InputOptions // ends at the mistake, if hasTime
+	hasTime bool
+}
+
+func (c countOffer) input() string { return recovery.Words(c.args) + c.options.InputFlags() }
+
+func (c countOffer) ofPoint(ctx context.Context, p *backups.Point, which string) string {
+	links, _ := linksOfBackup(ctx, c.env, c.args, c.options, p.Backup.Name)
+	if command := c.acrossDumps(ctx, c.args, p.Backup, links); command != "" {
+		return "the dumps of other databases have children of these tables; to count the rows that the backups have and the live tables lack:\n" + command
+	}
+	return offerPutBack(p, which, c.input(), withCascade(c.options.Tables, links))
+}
+
+// acrossDumps returns the command for a cascade that leaves a dump, "" if it does not or if the paths have no dumps for it.
+func (c countOffer) acrossDumps(ctx context.Context, paths []string, own *backups.Backup, links []pointintime.Link) string {
+	typed := c.options.Tables
+	if len(typed) == 0 {
+		return ""
+	}
+
+	selected := withCascade(typed, links, linksOfOtherDumps(ctx, c.env, paths, c.search, own))
+	if len(selected) == len(withCascade(typed, links)) || c.hasTime && !hasDumpForEach(ctx, c.env, paths, c.search, selected) {
+		return ""
+	}
+	return c.ofEachDatabase(paths, selected, (&backups.Point{Backup: own}).Origin().IsMySQL)
+}
+
+func (c countOffer) ofEachDatabase(paths, selected []string, isMySQL bool) string {
+	flags := prose.If(c.hasTime, "%s", recovery.Line(" --until %s --or-earlier", c.search.Until))
+	return countCommand(recovery.Words(paths)+c.options.InputFlags()+flags, selected, isMySQL)
+}
+
+// ofChoices returns a command for each backup that may be meant. The refusal may be nil.
+func (c countOffer) ofChoices(ctx context.Context, refusal *backups.Refusal) string {
 	const purpose = "to count the rows that a backup from before the mistake has and the live tables lack"
 	if refusal == nil || len(refusal.Options) == 0 {
-		return purpose + ":\n" + countCommand(input+" --choose BACKUP", selected, false)
+		return purpose + ":\n" + countCommand(c.input()+" --choose BACKUP", c.options.Tables, false)
 	}
 
 	text := refusal.Reason + "\n" + purpose + ":"
 	for _, name := range lists.Distinct(refusal.Options, func(o backups.Option) string { return o.Backup }) {
-		text += "\n" + countCommand(input+recovery.Line(" --choose %s", name), selected, false)
+		text += "\n" + c.ofChoice(ctx, name)
 	}
 	return text
+}
+
+func (c countOffer) ofChoice(ctx context.Context, name string) string {
+	links, b := linksOfBackup(ctx, c.env, c.args, c.options, name)
+
+	// --choose takes one dump. Its directory can stand for it together with its neighbours, if it leaves no doubt about any of them.
+	if b != nil && b.Summary != nil && !b.IsOfWholeServer() {
+		directory := []string{filepath.Dir(b.Path)}
+		isInside := slices.ContainsFunc(c.args, func(path string) bool {
+			below, err := filepath.Rel(path, directory[0])
+			return err == nil && filepath.IsLocal(below)
+		})
+		if isInside && hasDumpForEach(ctx, c.env, directory, c.search, c.options.Tables) {
+			if command := c.acrossDumps(ctx, directory, b, links); command != "" {
+				return command
+			}
+		}
+	}
+	return countCommand(c.input()+recovery.Line(" --choose %s", name), withCascade(c.options.Tables, links), false)
 }
 
 // hasDumpForEach reports whether --or-earlier finds a dump of a single database for each selected table.
@@ -160,43 +211,4 @@ func hasDumpForEach(ctx context.Context, env invocation.Env, args []string, o in
 
 	patterns := patternsOfParts(each.Parts, selected)
 	return patterns != nil && !slices.ContainsFunc(each.Parts, func(p choice.Database) bool { return len(patterns[p.Name]) > 0 && p.Undecided != nil })
-}
-
-// childrenInOtherDumps returns patterns for the tables that a cascade from the selected ones can reach, and that the dump of a point lacks.
-// The point may be nil.
-func childrenInOtherDumps(ctx context.Context, env invocation.Env, args []string, o invocation.InputOptions, p *backups.Point, selected []string) []string {
-	if p == nil || p.Backup.Summary == nil || p.Backup.IsOfWholeServer() || len(selected) == 0 {
-		return nil
-	}
-
-	var each choice.Databases
-	o.Chooser = each.Choose
-	a, err := invocation.Analyse(ctx, env, invocation.Arguments(args), &o)
-	if err != nil {
-		return nil // the load then names the children that it meets
-	}
-	defer a.Close()
-
-	parents := map[sqldump.TableName][]sqldump.TableName{}
-	for _, part := range lists.Where(each.Parts, func(part choice.Database) bool { return part.Dump.Summary != nil }) {
-		maps.Copy(parents, part.Dump.Summary.Parents)
-	}
-
-	var patterns []string
-	isElsewhere := false
-	for found := -1; found < len(patterns); {
-		found = len(patterns)
-		reached := tables.NewSelection(slices.Concat(selected, patterns))
-		isReached := func(t sqldump.TableName) bool { return reached.Has(t.Database, t.Table) }
-		for child := range parents {
-			if !isReached(child) && slices.ContainsFunc(parents[child], isReached) {
-				patterns = append(patterns, patternOf(pointintime.Name{Database: child.Database, Object: child.Table}))
-				isElsewhere = isElsewhere || !slices.Contains(p.Backup.Summary.DatabaseNames, child.Database)
-			}
-		}
-	}
-	if !isElsewhere {
-		return nil
-	}
-	return slices.Sorted(slices.Values(patterns))
 }

@@ -100,7 +100,7 @@ BEGIN
   IF EXISTS (SELECT 1 FROM fired_triggers) THEN
     SELECT CONCAT(in_database, '.', name) AS `wrap in IF @lastwrite_is_loading IS NULL THEN ... END IF` FROM fired_triggers ORDER BY number, name;
     CALL refuse((SELECT CONCAT('the trigger ', name, ' of ', label, ' would fire',
-      IF(@lastwrite_fire_triggers <=> 1, ' and firing is unsafe here', ''), '; wrap those above. See Triggers in: lastwrite help manual undo')
+      IF(@lastwrite_fire_triggers <=> 1, ' and firing is unsafe here', ''), '; wrap those above. See: lastwrite help manual undo')
       FROM fired_triggers ORDER BY number, name LIMIT 1));
   END IF;
 END;;
