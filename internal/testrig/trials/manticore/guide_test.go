@@ -43,7 +43,8 @@ type guideCase struct {
 	outage func()
 	steps  []guideStep
 
-	mayHaveCondition bool // the outage erases the evidence that no node wrote alone
+	mayHaveCondition    bool // the outage erases the evidence that no node wrote alone
+	cutsPowerAfterCrash bool
 }
 
 // A walk is a cluster on which the cases are done as written.
@@ -129,7 +130,7 @@ func (w *walk) casesOfThree() []guideCase {
 			stopInTurn(a, b, c)()
 			reboot()
 		}},
-		{name: "B: all crash, and boot with enabled services", mayHaveCondition: true, outage: func() {
+		{name: "B: all crash, and boot with enabled services", mayHaveCondition: true, cutsPowerAfterCrash: true, outage: func() {
 			crashA()
 			w.end(kill, b, c)
 			reboot()
@@ -313,7 +314,11 @@ func (w *walk) checkEnd() operator.Report {
 	require.Equal(w, w.lastID, strings.Count(w.expected, "\n"))
 
 	r := w.ask()
-	require.Empty(w, oracle.Alarm(r.Answer, r.Findings))
+	answer := r.Answer
+	if w.current.cutsPowerAfterCrash { // the caveat about the last second of commits is then true
+		answer.Loses.Caveat = ""
+	}
+	require.Empty(w, oracle.Alarm(answer, r.Findings))
 	return r
 }
 
