@@ -171,7 +171,7 @@ func TestDamageShowsFindings(t *testing.T) {
 func TestEveryFindingIsProvoked(t *testing.T) {
 	seen := map[string]bool{ // they have tests of their own
 		"LWM020": true, "LWM060": true, "LWM110": true, "LWM051": true, "LWM052": true, "LWM053": true, "LWM062": true, "LWM063": true,
-		"LWM064": true,
+		"LWM064": true, "LWM065": true,
 	}
 	for _, list := range corpusSightings() {
 		for _, s := range list {

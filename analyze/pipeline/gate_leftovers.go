@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/parse"
 	"github.com/lastwrite/lastwrite/parse/galera"
@@ -46,16 +45,10 @@ func reportUnfinishedRecovery(c *analyze.Cluster, n *analyze.Node) {
 		return
 	}
 	sentence := fmt.Sprintf("An earlier recovery of %s is unfinished: %s.", n.Name, trace)
-	if leftovers.HasData() && hasOnlyFinishedScripts(n) { // its directory may also have been wiped long after that recovery
+	if leftovers.HasData() && n.Observed.Facts.HasOnlyFinishedScripts() { // its directory may also have been wiped long after that recovery
 		sentence = fmt.Sprintf("The data directory of %s has no data, so *%s from an earlier recovery was read instead.", n.Name, leftovers.Suffix)
 	}
 	addLead(c, "LWX017", sentence, "The plan continues from there.", analyze.Quote(n.Name, parse.Span{File: "."}, path.Base(n.Path)))
-}
-
-func hasOnlyFinishedScripts(n *analyze.Node) bool {
-	facts := n.Observed.Facts
-	isUnfinished := func(r nodestate.Record) bool { return r.Finished.IsZero() }
-	return facts != nil && len(facts.Records) > 0 && !slices.ContainsFunc(facts.Records, isUnfinished)
 }
 
 // leftoverPremises returns the condition that a leftover of a node has no data that the base lacks. A cluster that serves has

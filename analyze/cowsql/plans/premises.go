@@ -93,7 +93,7 @@ func lacksSegmentsOfCrash(g *state.Group, m *state.Member) bool {
 	// A later start closes them, even if it fails. A recovery installs a directory that has none.
 	snapshot := m.NewestSnapshot()
 	isImported := snapshot != nil && snapshot.IsImported() && len(m.Closed) == 0
-	if len(history.Attempts) > 1 || isImported || hasUnfinishedScript(m.Node) {
+	if len(history.Attempts) > 1 || isImported || m.Node.Observed.Facts.HasUnfinishedScript() {
 		return false
 	}
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/cowsql/state"
-	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -36,13 +35,7 @@ func NameUnfinishedRecovery(d *plan.Draft, used *state.Model, directories []*sta
 }
 
 func hasOnlyFinishedScripts(m *state.Model) bool {
-	facts := m.Node.Observed.Facts
-	return facts != nil && len(facts.Records) > 0 && !hasUnfinishedScript(m.Node)
-}
-
-func hasUnfinishedScript(n *analyze.Node) bool {
-	facts := n.Observed.Facts
-	return facts != nil && slices.ContainsFunc(facts.Records, func(r nodestate.Record) bool { return r.Finished.IsZero() })
+	return m.Node.Observed.Facts.HasOnlyFinishedScripts()
 }
 
 // DoubtOriginals makes the loss of a cluster's draft conditional if a recovery has set aside writes that the base lacks.

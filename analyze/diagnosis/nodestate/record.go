@@ -224,3 +224,13 @@ func parseNumbers(list, separator string) (numbers []int, err error) {
 }
 
 func parseUTC(value string) (time.Time, error) { return time.Parse("2006-01-02T15:04:05Z", value) }
+
+// HasUnfinishedScript reports whether a run of recover.sh has not ended on the host. f may be nil.
+func (f *Facts) HasUnfinishedScript() bool {
+	return f != nil && slices.ContainsFunc(f.Records, func(r Record) bool { return r.Finished.IsZero() })
+}
+
+// HasOnlyFinishedScripts reports whether recover.sh has run on the host, and each run has ended. f may be nil.
+func (f *Facts) HasOnlyFinishedScripts() bool {
+	return f != nil && len(f.Records) > 0 && !f.HasUnfinishedScript()
+}

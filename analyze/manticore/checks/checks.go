@@ -26,6 +26,7 @@ var hostChecks = []check.Node[*state.Ranking, *state.Member]{
 	checkRefusedTables,
 	checkSharedMemory,
 	checkAuthFile,
+	checkScratchName,
 }
 
 // MemberChecks examine a host in one cluster, before the verdict.

@@ -55,6 +55,10 @@ func (g *Group) lagByTID(m *Member) string {
 	best := g.Member(g.Verdict.Recommended)
 	ahead, isAheadKnown := best.Sum()
 	own, isOwnKnown := m.Sum()
+	if last, hasSeqno := m.LastSeqno(); hasSeqno && m.UUID == best.UUID {
+		ahead += best.CountImports(last+1, best.Revision().FilesSeqno)
+	}
+
 	isComparable := isAheadKnown && isOwnKnown && !HasReplacedTable(m, best)
 	isShownBySeqno := g.Position(m).Bound != analyze.None && g.Position(m).Index < g.Position(best).Index
 	if !isComparable || own >= ahead || isShownBySeqno {
