@@ -53,6 +53,14 @@ func TestPlainStartsOf32StayClosed(t *testing.T) {
 	assert.False(t, slices.ContainsFunc(c.Findings, func(f analyze.Finding) bool { return f.ID == "LWM046" }), "that is how older releases fail")
 }
 
+func TestOldBinlogsNeedTheirRelease(t *testing.T) {
+	nodes, _ := analyzetest.Case(t, "manticore", "all-killed-one-behind")
+	c := judge(t, nodes, analyze.Options{Server: "32.2.41"})[0]
+	require.Len(t, c.Plans, 1)
+	assert.Contains(t, c.Plans[0].Title, "Install the release that wrote the binlogs")
+	assert.Empty(t, c.Plans[0].Commands)
+}
+
 // The SST gives n1 the new table, at a TID below the end of its own binlog of the old one.
 func TestJoinerDropsTheLogOfARecreatedTable(t *testing.T) {
 	in := of32(t, "table-recreated-while-a-node-was-down")

@@ -38,6 +38,9 @@ func Plans(g *state.Group, all []*state.Group) []analyze.Plan {
 	if wait, ok := askToWait(g); ok {
 		return plan.Build(wait)
 	}
+	if ask, ok := askForReleaseOfLogs(g.Maxima...); ok && g.Options.Choose == "" {
+		return plan.Build(ask)
+	}
 	hasCompleteNode := slices.ContainsFunc(g.Maxima, func(m *state.Member) bool { return !m.Problems.Has(state.UnservedTable | state.IncompleteTable) })
 	for _, m := range g.Members {
 		isLocal := func(name string) bool {

@@ -57,6 +57,9 @@ func StandaloneDraft(g *state.Group) plan.Draft {
 		d.Title.Tell("The server on " + h.Name + " is running, and belongs to no cluster")
 		return d
 	}
+	if ask, ok := askForReleaseOfLogs(&m); ok {
+		return ask
+	}
 	dir := &directory{host: h, groups: []*state.Group{g}, rebuildsRegistry: h.Broken() && !h.IsUsable(h.Salvage)}
 	if why := dir.make(); why != "" {
 		return plan.Ask("fix-by-hand", "Follow the advice below, then analyze again", why).Because("The tables of " + h.Name + " exist, but " + why)

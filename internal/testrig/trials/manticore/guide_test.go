@@ -173,6 +173,9 @@ func (w *walk) walk(c guideCase) {
 		return
 	}
 
+	if w.current.cutsPowerAfterCrash { // its caveat outlasts it
+		c.mayHaveCondition, c.cutsPowerAfterCrash = true, true
+	}
 	w.current = c
 	if len(c.steps) > 0 && strings.Contains(*guideWays, "manual") {
 		w.followManual(c)
