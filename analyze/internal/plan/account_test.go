@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/lastwrite/lastwrite/analyze"
-	"github.com/lastwrite/lastwrite/analyze/analyzetest"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
@@ -194,7 +193,8 @@ func TestHealthyNeedsEveryCondition(t *testing.T) {
 	} {
 		d := twoNodes(analyze.FateKept, Comparison{Relation: Contained})
 		n := &analyze.Node{Name: "n1", Observed: analyze.Observation{Running: true, Opened: true, Last: &analyze.LastRun{State: analyze.StateServing}}}
-		n.Observed.Facts = &nodestate.Facts{Storage: analyzetest.EmptyDisk(), Reply: &nodestate.Reply{State: nodestate.Serving}}
+		emptyDisk := &nodestate.Storage{Bytes: 1 << 40, FreeBytes: 1 << 40}
+		n.Observed.Facts = &nodestate.Facts{Storage: emptyDisk, Reply: &nodestate.Reply{State: nodestate.Serving}}
 		var absent []string
 		change(&d, n, &absent)
 		d.SetIdleTitle([]*analyze.Node{n}, absent)
