@@ -174,19 +174,26 @@ func (r *restoreRun) writeSQL() shell.Code {
 // firstView is how a dump begins the final definition of a view. All of those follow the tables of all databases.
 const firstView = `/^..!50001 CREATE ALGORITHM=/`
 
-// activateAccounts returns a filter that puts the accounts of the dump into effect before its first view, and the command that has to precede it.
+// activateAccounts returns the last filters, which put the accounts of the dump into effect before its first view, and the command before them.
 // A server refuses a view that uses a function or a view of an unknown definer. The inserted SQL has no quotes, so it cannot end a name or a string.
-func (r *restoreRun) activateAccounts() (before shell.Code, filter string) {
-	flush := "FLUSH PRIVILEGES;"
+func (r *restoreRun) activateAccounts() (before shell.Code, filters []string) {
+	pieces := []string{"FLUSH PRIVILEGES;"}
 
 	// The session keeps its static privileges. MySQL takes SYSTEM_USER from it if the dump's root@localhost lacks that, or is missing,
 	// and then refuses the views of administrators (measured with 9.6). So the privilege is in the table just while the server reads it.
 	if !r.isMariaDB() && !r.isBefore(8, 0) {
-		before = shell.Cmd(`echo "SET @u = _binary 'root', @h = _binary 'localhost', @p = _binary 'SYSTEM_USER';" >> replay.sql`)
-		flush = "INSERT IGNORE mysql.global_grants (user, host, priv) VALUES (@u, @h, @p); SET @added = ROW_COUNT(); " + flush +
-			" DELETE FROM mysql.global_grants WHERE @added AND (user, host, priv) = (@u, @h, @p);"
+		before = shell.Cmd(`echo "SET @u = _binary 'root', @h = _binary 'localhost',"`, `"@p = _binary 'SYSTEM_USER';" >> replay.sql`)
+		pieces = []string{
+			"INSERT IGNORE mysql.global_grants (user, host, priv)", "VALUES (@u, @h, @p); SET @added = ROW_COUNT();", pieces[0],
+			"DELETE FROM mysql.global_grants WHERE @added", "AND (user, host, priv) = (@u, @h, @p);",
+		}
 	}
-	return before, "1," + firstView + "s" + firstView + flush + " &/"
+
+	filters = []string{"1," + firstView + "!b", firstView + "!b"}
+	for _, piece := range pieces { // one filter with all of them would be too long to read
+		filters = append(filters, "s/..!50001/"+piece+" &/")
+	}
+	return before, filters
 }
 
 // appendDump leaves out statements that would stop the load. A server without a provider refuses that of --galera-info, and the restore
@@ -209,8 +216,11 @@ func (r *restoreRun) appendDump() shell.Code {
 	}
 
 	before, activation := r.activateAccounts()
-	script := strings.Join(append(filters, activation), "; ")
-	return shell.And(before, shell.Filled("LC_ALL=C sed", recovery.Quote(script), recovery.Line("%s >> replay.sql", r.dump)))
+	sed := []string{"LC_ALL=C sed"}
+	for _, filter := range append(filters, activation...) {
+		sed = append(sed, "-e "+recovery.Quote(filter))
+	}
+	return shell.And(before, shell.Filled(append(sed, recovery.Line("%s >> replay.sql", r.dump))...))
 }
 
 // decodeLogs ignores option files, because the decoder rejects common options of [client]. It succeeds on a log that ends early.
