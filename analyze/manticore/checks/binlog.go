@@ -26,7 +26,7 @@ func checkLogVersion(_ *state.Ranking, m *state.Member) (found check.Problems) {
 				"The binlog has transactions in format %d, but %s (%s) replays only format %d. "+
 					"Start the node once with a release that writes format %d, and stop it cleanly.",
 				l.Version, h.Server, h.Server.Why, h.Server.BinlogVersion(), l.Version)
-			found = append(found, p.With(check.BlocksStart).Because("its binlog has a different format version"))
+			found = append(found, p.With(check.BlocksStart|state.NeedsOtherRelease).Because("its binlog has a different format version"))
 		}
 	}
 	if d := h.Meta; d != nil && d.Damage != nil && !d.Damage.IsNewer() {

@@ -3,7 +3,6 @@ package plans
 import (
 	"slices"
 
-	"github.com/lastwrite/lastwrite/analyze/internal/check"
 	"github.com/lastwrite/lastwrite/analyze/internal/plan"
 	"github.com/lastwrite/lastwrite/analyze/manticore/state"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -12,8 +11,7 @@ import (
 // askForReleaseOfLogs is for the most advanced members, if their last writes are in binlogs that the server would refuse. They are intact, so
 // neither a backup nor a node that is behind is the way out.
 func askForReleaseOfLogs(ahead ...*state.Member) (plan.Draft, bool) {
-	hasOtherFormat := func(p check.Problem) bool { return p.ID == "LWM013" && p.Has(check.BlocksStart) }
-	isReplayable := func(m *state.Member) bool { return !slices.ContainsFunc(m.Problems, hasOtherFormat) }
+	isReplayable := func(m *state.Member) bool { return !m.Problems.Has(state.NeedsOtherRelease) }
 	if len(ahead) == 0 || slices.ContainsFunc(ahead, isReplayable) {
 		return plan.Draft{}, false
 	}

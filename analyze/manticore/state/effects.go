@@ -18,4 +18,6 @@ const (
 	Rewritten
 	// IncompleteTable: the files of a table lack documents. The node is never a donor while another one is complete.
 	IncompleteTable
+	// NeedsOtherRelease: the binlogs are intact, but only the release that wrote them replays them.
+	NeedsOtherRelease
 )
