@@ -20,7 +20,7 @@ func TestNoCommandPassesWhatItCannotReplay(t *testing.T) {
 	}{
 		{"line-break-in-the-name-of-a-table", []string{"restore", "--steps"}, 0, `> logs.sql &&\s+LC_ALL=C sed`},
 		{"line-break-in-the-name-of-a-table", []string{"dump", "--until", "end"}, 4, `shop.a\\nCREATE`},
-		{"dump-sets-the-start-position", []string{"restore", "--steps", "--onto", "db1"}, 0, `sed '/\^SET GLOBAL wsrep_start_position`},
+		{"dump-sets-the-start-position", []string{"restore", "--steps", "--onto", "db1"}, 0, `sed -e '/\^SET GLOBAL wsrep_start_position`},
 		{"logged-procedure-hides-a-statement", []string{"restore", "-o", "OUT"}, 1, `shop.report`},
 		{"logged-procedure-hides-a-statement", []string{"restore", "--rehearse", "-o", "OUT"}, 1, `shop.report`},
 		{"fragmented-update-in-a-replay", []string{"restore", "--steps"}, 0, `> logs.sql &&\s+LC_ALL=C sed -e '.*Partial_rows`},
