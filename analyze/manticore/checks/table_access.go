@@ -62,7 +62,7 @@ func checkRefusedTables(_ *state.Ranking, m *state.Member) (found check.Problems
 	return found
 }
 
-// A serverNeed is a cause of a refused table that lies in the installed programs. No transfer of the table removes it.
+// A serverNeed is a cause of a refused table that is in the installed programs. No transfer of the table removes it.
 type serverNeed struct {
 	pattern    *regexp.Regexp
 	cause, fix string

@@ -68,7 +68,7 @@ func (s server) BinlogVersion() uint32 {
 }
 
 // ListVersion is the version for a binlog.meta of the server. searchd exits on one that is newer than itself, and takes an older one
-// that lists no transactions (src/binlog.cpp LoadMeta, PreflightReplayVersion). So that of 27.1.1 stands in for an unknown one.
+// that lists no transactions (src/binlog.cpp LoadMeta, PreflightReplayVersion). So an unknown server gets that of 27.1.1.
 func (s server) ListVersion() uint32 { return cmp.Or(s.BinlogVersion(), 16) }
 
 // release returns the one that the server's log names.

@@ -9,7 +9,7 @@ import (
 )
 
 // askForReleaseOfLogs is for the most advanced members, if their last writes are in binlogs that the server would refuse. They are intact, so
-// neither a backup nor a node that is behind is the way out.
+// the recovery needs neither a backup nor a node that is behind.
 func askForReleaseOfLogs(ahead ...*state.Member) (plan.Draft, bool) {
 	isReplayable := func(m *state.Member) bool { return !m.Problems.Has(state.NeedsOtherRelease) }
 	if len(ahead) == 0 || slices.ContainsFunc(ahead, isReplayable) {

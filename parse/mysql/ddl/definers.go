@@ -101,7 +101,7 @@ func (d *Definers) accounts(matches func(definedObject) bool) []Account {
 }
 
 // ListMissing returns a query for the needed accounts that a server lacks, "" if none is needed. Its column is named account.
-// An account with a pattern as its host stands in for a definer. A client that sees only its own account gets no row.
+// An account with a pattern as its host counts as the definer. A client that sees only its own account gets no row.
 func (d *Definers) ListMissing() string {
 	var rows []string
 	for _, a := range d.Needed() {
