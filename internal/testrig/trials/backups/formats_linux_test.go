@@ -144,7 +144,7 @@ func (f *formatTrial) archive(t *testing.T) {
 		done`, f.folder, f.path("data"))
 }
 
-var keptRehearsal = regexp.MustCompile(`To connect:\n  (.*)\nTo end it.*\n  (.*)\n`)
+var keptRehearsal = regexp.MustCompile(`To connect:\n  (.*)\n(?:.*\n)?To end it.*\n  (.*)\n`)
 
 // restoreTo returns the client of a rehearsal's server.
 func (f *formatTrial) restoreTo(t *testing.T, folder, until string) string {
