@@ -40,14 +40,21 @@ type LostCluster struct {
 	HasRival bool
 	// FilesSeqno is that of an ALTER CLUSTER or a bulk import that the other host may lack, 0 if there is none. No TID counts it.
 	FilesSeqno int64
-	// KeptTIDs are those of the tables after the recovery, as long as no client has written to them.
-	KeptTIDs map[string]int64
+	// Kept is the position of the cluster after the recovery, as long as no client has written to it.
+	Kept KeptPosition
 	// Descent is set if the history of one host began on tables of the other's.
 	Descent *Descent
 	// Overwritten is set if an SST has taken further transactions from the host, and left their binlogs.
 	Overwritten *Overwritten
 	// OtherHistory has, by the path of a binlog, the tables whose records there belong to another history with the same TIDs.
 	OtherHistory map[string][]string
+}
+
+// A KeptPosition is that of the member that a cluster continues from.
+type KeptPosition struct {
+	UUID  string
+	Seqno int64            // -1 if it is not known. A bootstrap then begins another history, at 0
+	TIDs  map[string]int64 // without the tables whose TID is not known
 }
 
 // A LostTable is a range of TIDs of one table.
@@ -116,7 +123,7 @@ func (s seat) lostTo(other *state.Member) LostCluster {
 	if only, ok := s.g.Surviving(); ok && only.Member == m {
 		c.Unapplied = &LostWriteSets{m.Cache.File, &m.Cache.Index, only.First, only.Last}
 	}
-	c.KeptTIDs = s.keptTIDs(other)
+	c.Kept = s.keptPosition(other)
 	if other == nil {
 		return c
 	}
@@ -153,18 +160,25 @@ func (s seat) lostTo(other *state.Member) LostCluster {
 	return c
 }
 
-// keptTIDs returns the TIDs of a member that the cluster continues from. What no start of s serves is added to the most advanced one.
-func (s seat) keptTIDs(other *state.Member) map[string]int64 {
+// keptPosition returns that of a member that the cluster continues from. What no start of s serves is added to the most advanced one.
+func (s seat) keptPosition(other *state.Member) KeptPosition {
 	if other == s.m && s.g.Verdict.Decided {
 		other = s.g.Member(s.g.Verdict.Recommended)
 	}
-	tids := map[string]int64{}
-	for _, name := range s.m.Tables {
-		if tid, ok := cmp.Or(other, s.m).TID(name); ok {
-			tids[name] = tid
+	kept := cmp.Or(other, s.m)
+
+	seqno, isProven, _ := s.g.Seqno(kept)
+	if exact, isExact := kept.Exact(false); isExact && (!isProven || kept.IsUp()) {
+		seqno = exact
+	}
+
+	p := KeptPosition{UUID: kept.UUID, Seqno: seqno, TIDs: map[string]int64{}}
+	for _, name := range state.Union(s.m.Tables, kept.Tables) {
+		if tid, ok := kept.TID(name); ok {
+			p.TIDs[name] = tid
 		}
 	}
-	return tids
+	return p
 }
 
 // leadInTIDs counts the transactions that the tables of m have and those of another member of its history lack.

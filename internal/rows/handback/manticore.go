@@ -33,7 +33,7 @@ type documentWriter struct {
 	listing          *Listing
 	lines            *json.Encoder
 	replay, withheld searchScript
-	keptTIDs         map[string]int64 // see family.LostCluster
+	kept             map[string]family.KeptPosition // by cluster
 }
 
 // WriteDocuments writes the transactions that the Manticore host x has and y lacks as SQL, as far as its binary logs
@@ -46,7 +46,7 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 	if !ok {
 		return nil, errors.New("the nodes are not Manticore hosts")
 	}
-	w := &documentWriter{outputs: outputs{dir: dir}, listing: &Listing{Node: x.Name, Complete: true}, keptTIDs: map[string]int64{}}
+	w := &documentWriter{outputs: outputs{dir: dir}, listing: &Listing{Node: x.Name, Complete: true}, kept: map[string]family.KeptPosition{}}
 	defer func() { err = w.close(err) }()
 	w.replay = searchScript{name: ReplayFiles + ".sql", tables: map[string]bool{}}
 	w.withheld = searchScript{name: WithheldFiles + ".sql", tables: map[string]bool{}}
@@ -65,7 +65,7 @@ func WriteDocuments(ctx context.Context, dir string, x, y *analyze.Node) (_ *Lis
 	}
 	isInStep := false
 	for _, c := range lost.Clusters {
-		maps.Copy(w.keptTIDs, c.KeptTIDs)
+		w.kept[c.Name] = c.Kept
 		if c.Overwritten != nil && c.Overwritten.IsInStep { // any other difference is only that between the times of the copies
 			c.Tables, c.Suffix = nil, nil
 			isInStep = len(lost.Clusters) == 1
@@ -164,6 +164,7 @@ type documentCounts struct{ transactions, written, deleted, updates, truncations
 type undecodedCount struct {
 	transactions int
 	first        string
+	isImport     bool
 }
 
 func (w *clusterWriter) write(ctx context.Context) error {
@@ -202,6 +203,7 @@ func (w *clusterWriter) transaction(t *searchTransaction) error {
 	if problem != nil {
 		u := cmp.Or(w.undecoded[problem.Error()], &undecodedCount{first: t.position() + prose.If(t.table != "", " of %s", t.table)})
 		u.transactions++
+		u.isImport = errors.Is(problem, searchlog.ErrBulkImport)
 		w.undecoded[problem.Error()] = u
 		w.conflicts.add(t)
 		return nil
@@ -272,7 +274,7 @@ func (w *clusterWriter) summarizeCluster(gaps []string) {
 	for _, reason := range slices.Sorted(maps.Keys(w.undecoded)) {
 		u := w.undecoded[reason]
 		advice := "See " + documentsFile
-		if reason == searchlog.ErrBulkImport.Error() {
+		if u.isImport {
 			advice = "Import them again from their source, or keep the table files of " + w.listing.Node
 		}
 		w.incomplete("GAP: no SQL for %s%s: %s. %s.", u.first, prose.If(u.transactions > 1, " and %d more", u.transactions-1), reason, advice)

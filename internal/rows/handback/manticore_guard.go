@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/recovery"
+	"github.com/lastwrite/lastwrite/kit/lists"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // guardedReplayFile runs the replay of documents unless their tables have changed since the analysis.
@@ -25,12 +27,10 @@ func (w *documentWriter) writeGuardedReplay() error {
 	// A table has SQL only if its name is an identifier. One without a known TID matches none, so the script refuses.
 	var guards strings.Builder
 	for _, table := range slices.Sorted(maps.Keys(w.replay.tables)) {
-		tid, isKnown := w.keptTIDs[table]
-		expected := fmt.Sprint(tid)
-		if !isKnown {
-			expected = "unknown"
-		}
-		fmt.Fprintf(&guards, "require_tid %s %s \"$@\"\n", recovery.Quote(table), expected)
+		fmt.Fprintf(&guards, "require_tid %s %s \"$@\"\n", recovery.Quote(table), w.keptTID(table))
+	}
+	for _, cluster := range slices.Sorted(maps.Keys(w.kept)) {
+		guards.WriteString(w.guardOfCluster(cluster))
 	}
 
 	out, err := w.create(guardedReplayFile)
@@ -38,4 +38,30 @@ func (w *documentWriter) writeGuardedReplay() error {
 		_, err = out.WriteString(strings.Replace(guardedReplay, "#GUARDS\n", guards.String(), 1))
 	}
 	return err
+}
+
+func (w *documentWriter) keptTID(table string) string {
+	for _, kept := range w.kept {
+		if tid, isKnown := kept.TIDs[table]; isKnown {
+			return fmt.Sprint(tid)
+		}
+	}
+	return "unknown"
+}
+
+// guardOfCluster returns the lines that notice write sets without a TID, "" if the replay leaves the cluster alone.
+func (w *documentWriter) guardOfCluster(cluster string) string {
+	kept := w.kept[cluster]
+
+	// Other names must not reach the server as SQL. A write to such a table then makes the script refuse.
+	tables := lists.Where(slices.Sorted(maps.Keys(kept.TIDs)), manticore.IsIdentifier)
+	if !manticore.IsIdentifier(cluster) || !slices.ContainsFunc(tables, func(table string) bool { return w.replay.tables[table] }) {
+		return ""
+	}
+
+	lines := "commits=0\n"
+	for _, table := range tables {
+		lines += fmt.Sprintf("count_commits %s %d \"$@\"\n", recovery.Quote(table), kept.TIDs[table])
+	}
+	return lines + fmt.Sprintf("require_seqno %s %s %d \"$@\"\n", recovery.Quote(cluster), recovery.Quote(kept.UUID), kept.Seqno)
 }
