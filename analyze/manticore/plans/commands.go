@@ -64,6 +64,7 @@ func (r *procedure) lateJoiners() (names []string) {
 func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 	var join, begin changes
 	var replaced []do.Directory
+	var dated []recovery.Action
 	r.draft.Kind = analyze.Begin
 	for _, d := range r.dirs {
 		on := d.host.OnHost()
@@ -122,8 +123,21 @@ func (r *procedure) fileChanges() (edits, placement []recovery.Action) {
 				AboutOriginal: "keep it as a backup, and never start it again: it would cause a split brain",
 			})
 		}
+		dated = append(dated, r.dateNewHistory(d, on)...)
 	}
-	return slices.Concat(join.all(), begin.all()), slices.Concat(do.Replace(replaced...), join.stale, begin.stale)
+	return slices.Concat(join.all(), begin.all()), slices.Concat(do.Replace(replaced...), dated, join.stale, begin.stale)
+}
+
+// dateNewHistory gives a repaired copy the dated backup that edits in place leave. Without one, a later analysis cannot tell
+// the new state UUID from that of an accidental bootstrap (ondisk.WasBootstrappedByPlan).
+func (r *procedure) dateNewHistory(d *directory, on *recovery.Host) []recovery.Action {
+	keepsHistory := slices.ContainsFunc(d.promise, func(p analyze.Promise) bool { return p.Node == d.host.Name })
+	if !r.begins(d.host) || keepsHistory || len(r.dirs) == 1 {
+		return nil
+	}
+
+	const why = "the date of this copy shows later analyses that the new state UUID was intended"
+	return []recovery.Action{do.Keep{Path: path.Join(on.Data, "manticore.json"), Why: why}.On(on)}
 }
 
 // changes are what is done to files where they lie, by kind: the same for
