@@ -100,6 +100,8 @@ func section(g *state.Group, a, b *state.Member) analyze.Section {
 	case !r.OK && r.Truncate != "":
 		s.History, s.Reason = analyze.Undecided, fmt.Sprintf("the TIDs are equal, but table %s was truncated on one of them, and it is unknown "+
 			"which is newer", r.Truncate)
+	case !r.OK && a.Revision() != b.Revision():
+		s.History, s.Reason = analyze.Undecided, g.WhyUndecided(a, b)
 	case !r.OK:
 		s.History, s.Reason = analyze.Undecided, "a table has no usable TID, and at least one seqno is not exact"
 	case r.Order > 0:
@@ -115,8 +117,10 @@ func section(g *state.Group, a, b *state.Member) analyze.Section {
 	s.Facts.Add("ahead", ahead, "")
 	tellSeqno(g, a, &s.Facts, "seqno_a")
 	tellSeqno(g, b, &s.Facts, "seqno_b")
-	if x, y := a.Cache, b.Cache; x != nil && y != nil && x.UUID == y.UUID && min(x.Last, y.Last) > 0 {
-		first, last := max(x.First, y.First), min(x.Last, y.Last)
+	if x, y := a.Cache, b.Cache; x != nil && y != nil && x.UUID == y.UUID && min(x.LastOwn(), y.LastOwn()) > 0 {
+		firstA, lastA := x.OwnRun()
+		firstB, lastB := y.OwnRun()
+		first, last := max(firstA, firstB), min(lastA, lastB)
 		if first <= last {
 			s.Common = &analyze.Interval{First: uint64(first), Last: uint64(last)}
 			s.Equal, s.Different = x.Own.Compare(y.Own, first, last)
@@ -125,7 +129,7 @@ func section(g *state.Group, a, b *state.Member) analyze.Section {
 		if at, ok := x.Own.FirstDifference(y.Own); ok {
 			s.First = uint64(at)
 		}
-		s.OnlyA, s.OnlyB = received(a, y.Last), received(b, x.Last)
+		s.OnlyA, s.OnlyB = received(a, lastB), received(b, lastA)
 	}
 	s.Identical = ahead == "neither" && s.First == 0 && len(s.OnlyA)+len(s.OnlyB) == 0
 	return s
@@ -133,10 +137,10 @@ func section(g *state.Group, a, b *state.Member) analyze.Section {
 
 // received is what the write-set cache holds after a seqno.
 func received(m *state.Member, after int64) []analyze.Only {
-	if m.Cache.Last <= after {
+	if m.Cache.LastOwn() <= after {
 		return nil
 	}
-	only := analyze.Interval{First: uint64(after + 1), Last: uint64(m.Cache.Last)}
+	only := analyze.Interval{First: uint64(after + 1), Last: uint64(m.Cache.LastOwn())}
 	return []analyze.Only{{Interval: only, Why: "received", Text: fmt.Sprintf("only %s received %s", m.NodeName(), prose.Range("seqno", only.First, only.Last))}}
 }
 
@@ -172,15 +176,15 @@ func tellSeqno(g *state.Group, m *state.Member, facts *analyze.Facts, key string
 	case m.State == nil:
 		add("no grastate.dat")
 	case saved < 0:
-		add("grastate.dat has %s (crashed)", prose.Number(saved))
+		add("grastate.dat has %s (%s)", prose.Number(saved), prose.Either(m.IsUp(), "running", "crashed"))
 	case proven && seqno != saved:
 		add("grastate.dat has %s", prose.Number(saved))
 	}
 	if m.Memory != nil {
 		add("shared memory has %s", prose.Number(m.Memory.Seqno))
 	}
-	if c := m.Cache; c != nil && c.Last > 0 {
-		add("received up to %s", prose.Number(c.Last))
+	if c := m.Cache; c != nil && c.LastOwn() > 0 {
+		add("received up to %s", prose.Number(c.LastOwn()))
 	}
 	if m.Why != "" && m.Member != "no" {
 		add("does not count: %s", m.Why)
@@ -230,7 +234,20 @@ func compareTable(g *state.Group, a, b *state.Member, name string) analyze.Secti
 	s.OnlyA, s.OnlyB = logged(a.Host, name, g.Alone(a, b, name), x.Whole), logged(b.Host, name, g.Alone(b, a, name), y.Whole)
 	sameTIDs := x.Whole == y.Whole && x.Start == y.Start
 	s.Identical = alike && !logs.Rows && s.Different == 0 && sameTIDs
+	if state.MayDifferByFiles(a, b, name) {
+		s.Identical = false
+		s.Reason += ", but a bulk import or an ALTER CLUSTER may have reached only one of them" + documentsOf(a, b, name)
+	}
 	return s
+}
+
+// documentsOf returns a clause with the documents that two members have in a table, "" unless both are counted.
+func documentsOf(a, b *state.Member, name string) string {
+	x, y := a.IntactDocuments(name), b.IntactDocuments(name)
+	if x == nil || y == nil {
+		return ""
+	}
+	return fmt.Sprintf(": %s has %s, and %s has %s", a.NodeName(), prose.Count(*x, "document"), b.NodeName(), prose.Number(*y))
 }
 
 // tableHistory says whether a fork of the cluster affects a table whose binlogs do not show one.

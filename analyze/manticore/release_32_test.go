@@ -47,6 +47,15 @@ func TestInheritedFilesSeqnoNeverWins(t *testing.T) {
 	assert.NotContains(t, one(t, in).Verdict.MostRecent, "n3")
 }
 
+// The cache of n1 may have lost its end, so only the views show that it never reached its files_seqno.
+func TestNodeThatLeftFirstHasNoOwnImport(t *testing.T) {
+	in := of32(t, "inherited-files-seqno-after-a-power-cut")
+	assert.Equal(t, []string{"n2", "n3"}, one(t, in).Verdict.MostRecent)
+
+	delete(in["n1"], data+"/gvwstate.dat")
+	assert.False(t, one(t, in).Verdict.Decided)
+}
+
 func TestPlainStartsOf32StayClosed(t *testing.T) {
 	c := one(t, of32(t, "table-recreated-while-a-node-was-down"))
 	analyzetest.AssertFound(t, []analyze.Cluster{c}, want{ID: "LWM064", File: data + "/manticore.json"})

@@ -31,23 +31,31 @@ func received(file *galera.Cache) *cache {
 	}
 	// With Galera 3 the provider drops the cache after a crash: what counts
 	// here is what was received, not what it would recover.
-	x := &c.Index
+	c.First, c.Last = lastRun(&c.Index)
+	return c
+}
+
+// OwnRun is First and Last without what remains of a history that the node has left.
+func (c *cache) OwnRun() (first, last int64) { return lastRun(c.Own) }
+
+// lastRun returns the usable gapless range that ends with the highest seqno.
+func lastRun(x *galera.Index) (first, last int64) {
 	for i := x.Len() - 1; i >= 0; i-- {
 		e := x.At(i)
 		switch {
 		case e.Damaged() || e.Seqno <= 0:
-			if c.Last > 0 {
-				return c
+			if last > 0 {
+				return first, last
 			}
-		case c.Last == 0:
-			c.First, c.Last = e.Seqno, e.Seqno
-		case e.Seqno == c.First-1:
-			c.First = e.Seqno
+		case last == 0:
+			first, last = e.Seqno, e.Seqno
+		case e.Seqno == first-1:
+			first = e.Seqno
 		default:
-			return c
+			return first, last
 		}
 	}
-	return c
+	return first, last
 }
 
 func (c *cache) Place(seqno int64) parse.Span {

@@ -111,15 +111,38 @@ func (p *Part) LoggedStarts() (joined []time.Time, closedSince time.Time) {
 	return joined, closedSince
 }
 
-// HasOutlasted reports whether the logs show that p was still a member when o had stopped being one for the last time.
+// HasOutlasted reports whether p was still a member when o had stopped being one for the last time.
 func (p *Part) HasOutlasted(o *Part) bool {
 	own, other := p.lastRunAsMember(), o.lastRunAsMember()
-	if own == nil || !other.wasShutDown() { // the log of a crashed server does not show when it ended
-		return false
+	offset := p.Host.UtcOffset() - o.Host.UtcOffset()
+	if other.wasShutDown() {
+		end := other.LastTime().Add(offset)
+		return own != nil && own.Start().Before(end) && own.LastTime().After(end)
 	}
 
-	end := other.LastTime().Add(p.Host.UtcOffset() - o.Host.UtcOffset())
-	return own.Start().Before(end) && own.LastTime().After(end)
+	// The log of a crashed server does not show when it ended, but gvwstate.dat has its last Primary Component.
+	if o.View == nil || o.LedAlone() || o.IsUp() {
+		return false
+	}
+	if p.View != nil {
+		return p.hasViewWithout(o)
+	}
+
+	// The crashed node never saw p leave. The times exclude a copy of p from before that run.
+	hasSeenAll := p.Entry != nil && o.Entry != nil && len(o.View.Members) >= max(len(p.Entry.Nodes), len(o.Entry.Nodes), 2)
+	wasStoppedLater := other != nil && own.wasShutDown() && own.LastTime().After(other.LastTime().Add(offset))
+	return p.Clean() && hasSeenAll && wasStoppedLater
+}
+
+// hasViewWithout reports whether the last Primary Component of p follows that of o, and lacks o.
+func (p *Part) hasViewWithout(o *Part) bool {
+	isInView := func(m galera.ViewMember) bool {
+		return slices.ContainsFunc(p.View.Members, func(own galera.ViewMember) bool { return own.UUID == m.UUID })
+	}
+
+	// A bootstrap counts its views from the beginning, so only a server that was in both makes their numbers comparable.
+	areComparable := slices.ContainsFunc(o.View.Members, isInView)
+	return areComparable && p.View.Seq > o.View.Seq && !isInView(galera.ViewMember{UUID: o.View.MyUUID})
 }
 
 func (p *Part) lastRunAsMember() ServerRun {

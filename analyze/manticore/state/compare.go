@@ -158,10 +158,10 @@ func seqnoOrder(a, b *Member, cleanOnly bool) (int, bool) {
 // is a write set, so the one that received more is the later one if it is
 // also the empty one.
 func truncateOrder(a, b *Member, name string) (int, bool) {
-	if a.Cache == nil || b.Cache == nil || a.Cache.Last == b.Cache.Last {
+	if a.Cache == nil || b.Cache == nil || a.Cache.LastOwn() == b.Cache.LastOwn() {
 		return 0, false
 	}
-	o := cmp.Compare(a.Cache.Last, b.Cache.Last)
+	o := cmp.Compare(a.Cache.LastOwn(), b.Cache.LastOwn())
 	if o > 0 == a.Host.Tables[name].Truncated() {
 		return o, true
 	}

@@ -123,8 +123,9 @@ func (m *Member) picture(p analyze.Position) []analyze.Stretch {
 		out = append(out, analyze.Stretch{Mark: analyze.MarkStored, First: 1, Last: p.Index, Label: "tables"})
 		first = p.Index + 1
 	}
-	if c := m.Cache; c != nil && c.Last > 0 && c.UUID == m.UUID && uint64(c.Last) >= first {
-		out = append(out, analyze.Stretch{Mark: analyze.MarkCache, First: max(first, uint64(c.First)), Last: uint64(c.Last), Label: path.Base(c.File)})
+	if c := m.Cache; c != nil && c.UUID == m.UUID && uint64(c.LastOwn()) >= max(first, 1) {
+		from, to := c.OwnRun()
+		out = append(out, analyze.Stretch{Mark: analyze.MarkCache, First: max(first, uint64(from)), Last: uint64(to), Label: path.Base(c.File)})
 	}
 	return out
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze/rank"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
+	"github.com/lastwrite/lastwrite/parse/manticore"
 )
 
 // files_seqno is the seqno of the last ALTER CLUSTER ADD or DROP, or bulk import, that a member has applied. Of two members of one
@@ -42,6 +43,11 @@ func orderByFiles(a, b *Member) int {
 	if hasAPassed || lower.hasFirstTables() || higher.HasOutlasted(lower.Part) {
 		return order
 	}
+
+	// A member that stayed longer has all commands of the other one, even if a power cut has taken the end of that one's cache.
+	if lower.HasOutlasted(higher.Part) {
+		return -order
+	}
 	return 0
 }
 
@@ -75,18 +81,37 @@ func mayBeReplacedByFiles(a, b *Member, name string) bool {
 		return false
 	}
 
+	commands, since := missedCommands(a, b)
+	return commands == nil || commands.LastAlter[name] > since
+}
+
+// MayDifferByFiles reports whether a bulk import or an ALTER CLUSTER may have changed a table on only one of two members.
+func MayDifferByFiles(a, b *Member, name string) bool {
+	if !haveOtherFiles(a, b) {
+		return false
+	}
+
+	commands, since := missedCommands(a, b)
+	return commands == nil || max(commands.LastAlter[name], commands.LastWrite[name]) > since
+}
+
+// missedCommands returns the cached commands of the later of two members that haveOtherFiles, and the seqno after which the other one
+// may have missed them. They are nil unless the cache has all of those.
+func missedCommands(a, b *Member) (commands *manticore.WriteSets, since int64) {
 	order := orderByFiles(a, b)
 	earlier, later := a, b
 	if order > 0 {
 		earlier, later = b, a
 	}
-	if order == 0 || later.Cache == nil || later.Cache.WriteSets == nil || later.Cache.UUID != later.UUID {
-		return true
+	if order == 0 || later.Cache == nil || later.Cache.UUID != earlier.UUID {
+		return nil, 0
 	}
 
-	// The cache must have every write set that the earlier member may have missed.
-	since := earlier.reached()
-	return !later.bothHold(later, since+1, later.Entry.FilesSeqno) || later.Cache.WriteSets.LastAlter[name] > since
+	since = earlier.reached()
+	if !later.bothHold(later, since+1, later.Entry.FilesSeqno) {
+		return nil, 0
+	}
+	return later.Cache.WriteSets, since
 }
 
 // mayEndWithFiles reports whether no write is known to follow the member's last command with table files. No TID then shows who has that.
