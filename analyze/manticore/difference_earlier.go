@@ -59,7 +59,7 @@ func (j *judged) TransactionsSince(cluster string, earlier *analyze.Node) (count
 	return count, start.Bound == analyze.Exact && end.Bound == analyze.Exact && count+withoutTID == last-first && !now.m.LacksDocuments()
 }
 
-// haveComparableTables reports whether the files show all TIDs of two members, and no ALTER CLUSTER has replaced a table between them.
+// haveComparableTables reports whether the files show all TIDs of two members, and no ALTER CLUSTER has replaced a table since the second one.
 func haveComparableTables(a, b *state.Member) bool {
 	isCounted := func(m *state.Member) bool {
 		if m == nil || m.Entry == nil {
@@ -75,5 +75,11 @@ func haveComparableTables(a, b *state.Member) bool {
 	}
 
 	// A bulk import changes files_seqno too.
-	return a.Revision() == b.Revision() || a.UUID == b.UUID && a.Entry.FilesSeqno > 0 && !state.HasReplacedTable(a, b)
+	switch {
+	case a.Revision() == b.Revision():
+		return true
+	case a.UUID != b.UUID:
+		return a.HasOnlyImported()
+	}
+	return a.Entry.FilesSeqno > 0 && !state.HasReplacedTable(a, b)
 }

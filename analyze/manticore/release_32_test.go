@@ -82,6 +82,19 @@ func TestJoinerDropsTheLogOfARecreatedTable(t *testing.T) {
 	assert.Contains(t, repaired["n2"], data+"/binlog/binlog.meta")
 }
 
+// A stop deletes that log on the host, but a copy of the running server has it.
+func TestCopyOfARunningJoinerLacksTheLogOfARecreatedTable(t *testing.T) {
+	in := of32(t, "table-recreated-while-a-node-was-down")
+	failedStart := "[Mon Jan 11 03:00:00.000 2027] [7] starting daemon version '32.2.41' ...\n" +
+		"[Mon Jan 11 03:00:01.000 2027] [7] WARNING: remote version check failed: cluster 'shop', failed to fetch donor user from any node\n"
+	log := in["n1"]["var/log/manticore/searchd.log"]
+	log.Data = append(log.Data, failedStart...)
+
+	p := run(t, in, analyze.Options{Running: []string{"n1"}})[0].Plans[0]
+	assert.NotContains(t, analyzetest.CarryOut(t, p, analyzetest.Memory(in))["n1"], data+"/binlog/binlog.meta")
+	assert.False(t, slices.ContainsFunc(p.Commands, func(c analyze.Command) bool { return strings.Contains(c.Run, "binlog.meta") }))
+}
+
 func TestMissingLibraryIsInstalledBeforeTheBootstrap(t *testing.T) {
 	const at = "[Mon Jan 11 03:00:00.000 2027] [7] "
 	in := of32(t, "table-recreated-in-a-new-history")

@@ -251,6 +251,9 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 				why = "if this command prints " + ondisk.StatusClosed + " or nothing, collect again: a restart can erase the cluster from manticore.json. " +
 					"If it prints non-primary, " + why
 			}
+
+			// A running node compares no cluster_epoch when it rejoins, so it gets only the statement, and not the files (measured with 29.2.0).
+			why += prose.If(!g.NewestServer().AtLeast(ondisk.HasFilesSeqno), ". Until then, run no ALTER CLUSTER ADD: the node would not get that table")
 			out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g), NeedsNetwork: true, Why: why}.On(r.on(m.Host)))
 		}
 	}

@@ -237,9 +237,7 @@ func (d *directory) dropLogs() bool {
 	}
 	switch isInData := h.BinlogDir == h.Data || ondisk.Below(h.BinlogDir, h.Data); {
 	case len(logs) > 0 && h.Meta != nil && len(d.removableLogs()) == len(logs):
-	case len(discarded) == 0, len(logs) == 0, isNeeded, !isInData:
-		return false
-	case h.Meta == nil, h.Node.Observed.Running: // a clean stop deletes them
+	case len(discarded) == 0, len(logs) == 0, isNeeded, !isInData, h.Meta == nil:
 		return false
 	}
 	d.dropLog(path.Join(h.BinlogDir, "binlog.meta"))
@@ -250,7 +248,12 @@ func (d *directory) dropLogs() bool {
 }
 
 func (d *directory) dropLog(name string) {
-	d.drop(name, do.SetAside{Why: "searchd must not replay it onto the new tables"}.On(nil))
+	const why = "searchd must not replay it onto the new tables"
+	if d.host.Node.Observed.Running { // its clean stop deletes the file on the host, but not in a copy
+		d.leaveOut(name, why)
+		return
+	}
+	d.drop(name, do.SetAside{Why: why}.On(nil))
 }
 
 // removableLogs returns the stale binlogs that the plan sets aside, even on its base.

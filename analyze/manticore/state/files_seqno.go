@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/manticore/ondisk"
@@ -125,6 +126,15 @@ func (m *Member) CountImports(first, last int64) int64 {
 		return 0
 	}
 	return int64(len(lists.Where(m.Cache.WriteSets.Imports, func(seqno int64) bool { return first <= seqno && seqno <= last })))
+}
+
+// HasOnlyImported reports whether the member's files_seqno is that of a bulk import, and no ALTER CLUSTER precedes it in its history.
+func (m *Member) HasOnlyImported() bool {
+	last := m.Entry.FilesSeqno
+	if m.CountImports(last, last) == 0 || !m.bothHold(m, 1, last) {
+		return false
+	}
+	return !slices.ContainsFunc(slices.Collect(m.Cache.Own.Range(1, last)), m.Cache.IsAlter)
 }
 
 // MayHaveOwnFiles reports whether m may have applied an ALTER CLUSTER or a bulk import that o lacks.
