@@ -110,7 +110,7 @@ func Notes(c *analyze.Cluster, all bool) []string {
 			notes = append(notes, text)
 		}
 	}
-	return slices.Concat(lists.Distinct(notes, prose.Ended), phrase.DatabaseUsage(c.Usage))
+	return slices.Concat(lists.Distinct(notes, prose.Ended), keptDirectoryNotes(c), phrase.DatabaseUsage(c.Usage))
 }
 
 // UsualWayOut returns what to do if a start hangs, unless the plan has its own advice, which is among the Notes.

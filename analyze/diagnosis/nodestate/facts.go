@@ -213,6 +213,8 @@ type Storage struct {
 	Mode         string `json:"mode,omitempty"`
 
 	SetAside []string `json:"set_aside,omitempty"` // directories that earlier recoveries have kept next to Path
+
+	Kept []KeptDirectory `json:"kept,omitempty"` // those, and the ones within Path
 }
 
 // SpaceAdvice returns the sentences on how to free space.

@@ -16,6 +16,7 @@ func (r *reader) readStorage() {
 	r.failed("free space", err)
 	r.facts.Storage, storage.ServerPath = storage, r.MovedTo
 	storage.SetAside = r.setAsideDirectories(storage.Path)
+	storage.Kept = keptDirectories(r.Root, storage)
 	needed := cmp.Or(r.MovedTo, r.Dir)
 	if r.protocol == incusREST && path.Base(needed) != "global" { // no database was found below the daemon's directory
 		needed = path.Join(needed, "database")
