@@ -197,7 +197,7 @@ func (r *rerun) offerSteps(c *analyze.Cluster) {
 			p.Repair = r.line("repair") + plan + " --out repaired"
 		}
 		if (!c.Verdict.Provisional || p.NeedsOnlyMajority) && NoScriptFor(c, p) == "" {
-			p.Script = r.line("plan") + plan + " -o recover.sh"
+			p.Script = r.line("plan") + plan + r.ScriptOutput()
 		}
 	}
 }

@@ -76,7 +76,7 @@ func ScriptWithout(r recovery.Request, lost []string, fetch, flags string) []ana
 	for _, member := range lost {
 		line += recovery.Line(" --lost %s", member)
 	}
-	line += flags + " -o recover.sh"
+	line += flags + r.ScriptOutput()
 
 	if fetch == "" {
 		return []analyze.Command{{Run: line, Why: "in that case, this writes the script and states its loss"}}

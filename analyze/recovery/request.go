@@ -1,6 +1,8 @@
 package recovery
 
 import (
+	"cmp"
+
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/kit/prose"
 )
@@ -22,6 +24,9 @@ type Request struct {
 	IsRestore    bool
 	RestoreFlags string // only restore takes them
 
+	// ScriptName is a name for the script that no file has. Without one, it is recover.sh.
+	ScriptName string
+
 	// TableFetch is the command line that collects the same nodes with their tables into TableDir. It is set for a collection without them.
 	TableFetch, TableDir string
 
@@ -29,6 +34,9 @@ type Request struct {
 	// for files that are at hand, and may be nil.
 	Repairs func(p *analyze.Plan, write, send analyze.Command) []analyze.Command
 }
+
+// ScriptOutput returns the option of plan that writes a script, after a space.
+func (r Request) ScriptOutput() string { return Line(" -o %s", cmp.Or(r.ScriptName, "recover.sh")) }
 
 // Line returns a command line for the same inputs, with the flags that the command takes.
 func (r Request) Line(command string) string {

@@ -2,6 +2,8 @@ package invocation
 
 import (
 	"cmp"
+	"fmt"
+	"os"
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze"
@@ -21,11 +23,23 @@ func (o *InputOptions) Request(paths []string) recovery.Request {
 		PlanFlags:  FlagText(o.GivenFlags(inPlanHints)),
 		LiveOK:     o.LiveOK,
 		Redact:     o.RedactFlag,
+		ScriptName: unusedScriptName(),
 
 		IsOfThisHost: o.IsOfThisHost,
 		NeedsSudo:    o.NeedsSudo,
 		IsRestore:    o.IsRestore,
 		RestoreFlags: o.SSHFlags,
+	}
+}
+
+// unusedScriptName avoids the scripts of earlier outages, which plan does not overwrite. It numbers as the scripts themselves do.
+func unusedScriptName() string {
+	name := "recover.sh"
+	for number := 2; ; number++ {
+		if _, err := os.Lstat(name); err != nil {
+			return name
+		}
+		name = fmt.Sprintf("recover-%d.sh", number)
 	}
 }
 
