@@ -270,7 +270,7 @@ func (e *container) probe(h *Host, p *analyze.Probe) {
 	}
 
 	p.Engine, p.Volume, p.Startable = e.Program, h.Object, UnlessRefused(shell.Cmd("true"), needs...).Line()
-	p.Log = e.Program + " logs --tail 15 " + e.containers(h, "-aq")
+	p.Log = e.Program + " logs --tail 500 " + e.containers(h, "-aq")
 	if len(h.Start.Bootstraps()) > 0 { // a step removes the setting
 		p.Startable = UnlessRefused(shell.Cmd("true"), append(h.requireComposeFiles(), needs...)...).Line()
 	} else if refusals := e.JoinGuards(h, e.containers(h, "-aq")); len(refusals) > 0 {

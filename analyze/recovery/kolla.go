@@ -92,7 +92,7 @@ func (e onKolla) replay(h *Host) string {
 
 // probe: the container is started by its name, so others may share its volume.
 func (e onKolla) probe(h *Host, p *analyze.Probe) {
-	p.Log = e.Program + " logs --tail 15 mariadb"
+	p.Log = e.Program + " logs --tail 500 mariadb"
 	p.ContainerUnit = kollaUnit + ".service"
 	p.Engine, p.Volume, p.Joinable = e.Program, h.Object, UnlessRefused(shell.Cmd("true"), e.JoinGuards(h, "mariadb")...).Line()
 }

@@ -357,7 +357,7 @@ func (h *Host) podState() string {
 }
 
 func (onKubernetes) probe(h *Host, p *analyze.Probe) {
-	p.Log = h.inServer("logs") + " --tail=15"
+	p.Log = h.inServer("logs") + " --tail=500"
 	p.Leftovers = h.ListLeftovers().Line()
 	if h.hasMariadbOperator() {
 		p.ResumeOperator = MariadbOperator{}.resume(h).Line()

@@ -108,12 +108,32 @@ describe_member() {
 	say "$seen ($(say "$reason" | head -n 1))$changes"
 }
 
+# select_start_errors prints the first error of the last start in a log, and the one on which the server gave up. Later ones are consequences.
+# A restart by systemd belongs to the start before it. A client of the unit or the entrypoint prints "ERROR 1047 (...)".
+# Without such a line or the level ERROR, any line that mentions an error counts.
+select_start_errors() {
+	awk '
+		/Scheduled restart job|scheduling restart/ { restarts = 1 }
+		/^Starting .*[.][.][.]$/ { by_unit = 1; if (!restarts) first = fatal = latest = mention = ""; restarts = 0 }
+		!by_unit && /(Starting MariaDB .*|starting) as process|Entrypoint script for .* started/ { first = fatal = latest = mention = "" }
+		/Aborted connection/ { next }
+		/ERROR.* Aborting/ && latest != "" { if (fatal == "") fatal = latest; next }
+		/\[ERROR]|ERROR [0-9]+ [(]/ { latest = $0; if (first == "") first = $0; next }
+		tolower($0) ~ /error/ { last_mention = $0; if (mention == "") mention = $0 }
+		END {
+			if (first == "") { first = mention; latest = last_mention }
+			if (fatal == "") fatal = latest
+			if (first != "") print first
+			if (fatal != "" && fatal != first) print fatal
+		}'
+}
+
 # failure_details prints what may explain a failed start.
 failure_details() {
 	log_excerpt #[systemd]
 	[ -z "$ask_running" ] || say "" "To see why:  journalctl -n 30 -u $(snap_daemon)" #[snap]
 	[ -z "$advice" ] || say "" "An earlier start of $self failed too. $advice"
-	ending=$(container_log | sed 's/^/    /' | grep .) && say "" "The last lines in the log of its container:" "$ending" #[containers|pods]
+	container_excerpt #[containers|pods]
 	measure_space "$data" 2>/dev/null && say "" "The file system of $data has $(size_of_mib $((free / 1024))) free." #[hosts]
 	say "" "Check: kubectl get events" #[pods]
 }
@@ -121,6 +141,14 @@ failure_details() {
 latest_log_line() { true; } #[!systemd !containers !pods]
 #[if containers|pods]
 latest_log_line() { container_log | sed -n '$s/^/; last log line: /p'; } #[!systemd]
+
+# container_excerpt ends with the errors: an entrypoint's own lines, or a stack trace, can follow them in the log.
+container_excerpt() {
+	logged=$(container_log) && [ -n "$logged" ] || return 0
+	say "" "The last lines in the log of its container:" "$(say "$logged" | tail -n 8 | sed 's/^/    /')"
+	errors=$(say "$logged" | select_start_errors | sed 's/^/    /')
+	[ -z "$errors" ] || say "" "The errors of its start:" "$errors"
+}
 
 # container_log prints the end of the log of the located node's container, without control characters.
 container_log() {

@@ -77,25 +77,6 @@ latest_log_line() {
 	} | sed -n '$s/^/; last log line: /p'
 }
 
-# select_start_errors prints the first error of the last start in a log, and the one on which the server gave up. Later ones are consequences.
-# A restart by systemd belongs to the start before it. Without the level ERROR, any line that mentions an error counts.
-select_start_errors() {
-	awk '
-		/Scheduled restart job|scheduling restart/ { restarts = 1 }
-		/^Starting .*[.][.][.]$/ { by_unit = 1; if (!restarts) first = fatal = latest = mention = ""; restarts = 0 }
-		!by_unit && /(Starting MariaDB .*|starting) as process/ { first = fatal = latest = mention = "" }
-		/Aborted connection/ { next }
-		/ERROR.* Aborting/ && latest != "" { if (fatal == "") fatal = latest; next }
-		/\[ERROR]/ { latest = $0; if (first == "") first = $0; next }
-		tolower($0) ~ /error/ { last_mention = $0; if (mention == "") mention = $0 }
-		END {
-			if (first == "") { first = mention; latest = last_mention }
-			if (fatal == "") fatal = latest
-			if (first != "") print first
-			if (fatal != "" && fatal != first) print fatal
-		}'
-}
-
 start_errors() { { server_log 200 | grep 'No space left' | tail -n 1; server_log 5000 select_start_errors; } | awk '!is_printed[$0]++'; }
 
 log_excerpt() {

@@ -10,7 +10,7 @@ start_waiting() { waited=0 reported=-16 progressed=0 last_mark='' waiting_since=
 has_progressed() {
 	case $seen.$synced in serving.yes | running.* | silent.*) return 1 ;; esac
 	previous_mark=${last_mark:-}
-	last_mark=$(container_log | grep -wE 'SST|IST|WSREP_SST' | cksum) #[pods]
+	last_mark=$(container_log | tail -n 15 | grep -wE 'SST|IST|WSREP_SST' | cksum) #[pods]
 #[if hosts]
 	last_mark=$([ -z "$data" ] ||
 		find "$data/." -type f ! -name '*.err' ! -name '*.log' ! -name 'metadata?' -exec ls -ln {} + 2>/dev/null | cksum)
