@@ -63,6 +63,9 @@ func (r *Recovery) approval() (lines []string) {
 	if r.mayKill() {
 		paragraph("Note: A server that hangs in its start" + prose.If(r.speaksIncus(), ", or has no quorum,") + " is killed.")
 	}
+	for _, fix := range lists.Where(r.Plan.Commands, isDueAdvice) {
+		paragraph("First, on " + fix.Node + ": " + fix.Task())
+	}
 	for _, run := range r.Plan.Save {
 		lines = append(lines, "  Before this script, save what would be lost: "+r.text(run))
 	}
@@ -131,11 +134,16 @@ func effectOf(s *phrase.Step, commands []analyze.Command) string {
 			effect += " (" + strings.Join(strings.Fields(strings.Join(c.Spec.Object.Sets, ", ")), " ") + ")"
 		}
 		if isAdvice(c) {
-			return "only if the start fails again: " + effect
+			return prose.Either(isDueAdvice(c), "by hand, before this script runs: ", "only if the start fails again: ") + effect
 		}
 		return effect
 	})
 	return strings.Join(slices.Compact(effects), "; ")
+}
+
+// isDueAdvice reports whether the report asks for the fix of an earlier failure before the steps. The approval of the plan covers it.
+func isDueAdvice(c analyze.Command) bool {
+	return isAdvice(c) && !c.Later && !c.Spec.Traits.Has(step.IsFallback)
 }
 
 func (r *Recovery) row(label string, nodes []string, undo, effect string) (lines []string) {

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestAbortedStart misspells an option on one node, which its server refuses only after it has joined. An SST deletes
+// TestAbortedStart gives one node an unknown option, which its server refuses only after it has joined. An SST deletes
 // unknown files in the schema directories, so a marker there shows whether the old directory of each node still exists.
 func TestAbortedStart(t *testing.T) {
 	if !*deaths {
@@ -49,7 +49,7 @@ func TestAbortedStart(t *testing.T) {
 // An abortedStart is one power cut, and its recovery by a plan.
 type abortedStart struct {
 	plan        string
-	broken      string // the node with the misspelled option
+	broken      string // the node with the unknown option
 	behind      string // the node that loses its power first
 	waitsAtBoot bool   // the units start at the boot, and wait for each other
 }
@@ -57,6 +57,9 @@ type abortedStart struct {
 const (
 	misspelledOptionFile = "/etc/mysql/mariadb.conf.d/99-typo.cnf"
 	directoryMarker      = "mysql/marker-$(uname -n)"
+
+	// lateOption belongs to a plugin that the host has and the server does not load, so the script's check passes it.
+	lateOption = "server_audit_file_rotations"
 )
 
 func (a abortedStart) run(d *desk) {
@@ -70,7 +73,7 @@ func (a abortedStart) run(d *desk) {
 		d.run("kill")
 	})
 	d.wake(d.machines...)
-	d.asRoot(a.broken, `printf '[mysqld]\nmax_conections = 500\n' >`+misspelledOptionFile, 0)
+	d.asRoot(a.broken, `printf '[mysqld]\n`+lateOption+` = 500\n' >`+misspelledOptionFile, 0)
 	if a.waitsAtBoot { // the node that is behind starts first, so that it is in the way of the others
 		for _, host := range append([]string{a.behind}, d.machines...) {
 			d.asRoot(host, "systemctl start --no-block mariadb; "+retried("ss -ltn | grep :4567"), 0)
@@ -81,7 +84,7 @@ func (a abortedStart) run(d *desk) {
 	status, out := d.enter("timeout 400 sh recover.sh --yes")
 	assert.NotZero(d, status)
 	lines := strings.Split(strings.TrimSpace(out), "\n")
-	assert.Contains(d, strings.Join(lines[max(0, len(lines)-23):], "\n"), "max_conections=500", "the last screen")
+	assert.Contains(d, strings.Join(lines[max(0, len(lines)-23):], "\n"), lateOption+"=500", "the last screen")
 
 	// The unit would restart after 5 seconds. Then the operator corrects the option, and starts the server by hand.
 	time.Sleep(7 * time.Second)

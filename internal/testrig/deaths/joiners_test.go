@@ -16,7 +16,7 @@ func joinerHasWrongOption(d *desk) {
 	d.under(6*time.Second, func() { d.run("stop", "node3"); d.run("kill") })
 	d.wake(d.machines...)
 	d.plan("")
-	d.asRoot("node3", `printf '[mysqld]\nmax_conections = 9\n' >`+file, 0)
+	d.asRoot("node3", `printf '[mysqld]\n`+lateOption+` = 9\n' >`+file, 0)
 
 	d.must(4, "yes yes | sh recover.sh")
 	d.asRoot("node1", servesUnheld, 0)

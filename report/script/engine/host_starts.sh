@@ -3,6 +3,7 @@
 
 ready_to_start() {
 	if has_lost_position; then give_up_node "The server of $self was not started again"; fi #[galera]
+	[ "$checks_options" != at-start ] || require_valid_options #[systemd galera]
 	if [ "$node_state" = failed ]; then prepare_repeat; fi
 	if is_replay_pending; then prepare_repeat; fi #[galera]
 	data_shape >"$state/before-start"
@@ -95,7 +96,10 @@ reconcile_start() {
 	check_members
 	case $node_state in
 	unknown) [ ! -f "$run/done" ] ;;
-	down | failed) rm -f "$run/done" ;;
+	down | failed)
+		[ ! -f "$run/done" ] || say "" "Step $at is repeated: the server of $self is not running ($reason)."
+		rm -f "$run/done"
+		;;
 	*)
 		if [ ! -f "$run/done" ]; then
 			say "" "Step $at is not repeated: the server of $self has been started ($reason)."

@@ -53,7 +53,7 @@ check_members() {
 	require_live_base #[galera]
 }
 
-# check_ahead stops before the first change if a later step would fail. Except for its programs, a joiner is tested
+# check_ahead stops before the first change if a later step would fail. Except for its programs and options, a joiner is tested
 # when its turn comes, so that it keeps no other node down.
 check_ahead() {
 	if is_restore; then require_own_restore; fi #[galera]
@@ -61,6 +61,7 @@ check_ahead() {
 	require_manager #[pacemaker]
 	require_package_unit #[systemd galera]
 	require_galera_programs #[systemd galera]
+	[ "$checks_options" != first ] || require_valid_options #[systemd galera]
 	if is_in "$first_stage" 'serve watch' || is_in "$me" "$joiners"; then return 0; fi
 
 	require_startable #[containers]
