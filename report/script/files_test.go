@@ -88,21 +88,22 @@ func TestFilesComeBack(t *testing.T) {
 func TestCleanupReportsWhatItDeletes(t *testing.T) {
 	fixtures.Linux(t)
 	const scenario = `say() { printf '%s\n' "$@"; }; state=state
-mkdir -p state/1 d/lost+found/.before-recovery-abcdef d/before-recovery-abcdef-sst_in_progress d/moved.before-recovery
+mkdir -p state/1 d/lost+found/.before-recovery-abcdef d/before-recovery-abcdef-sst_in_progress d/moved.before-recovery d/old.before-recovery
 ls -d d/*/.before* d/*before* | with_inodes >state/1/1.originals
 mkdir d/lost@002bfound d/before@002drecovery@002dabcdef@002dsst_in_progress
 mv d/lost+found/.before* d/lost@002bfound && rmdir d/lost+found d/before-*
 mv d/moved.before-recovery d/elsewhere
+mv d/old.before-recovery d/old.before-recovery-1700000000
 delete_originals`
 
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", selectLines(source("backups"), features{})+scenario)
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", selectLines(source("backups")+source("cleanup"), features{})+scenario)
 	cmd.Dir = t.TempDir()
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
 	left, _ := filepath.Glob(filepath.Join(cmd.Dir, "d/*"))
 	assert.Equal(t, []string{filepath.Join(cmd.Dir, "d/elsewhere")}, left)
-	assert.Equal(t, 2, strings.Count(string(out), "Deleted "))
+	assert.Equal(t, 3, strings.Count(string(out), "Deleted "))
 	assert.Contains(t, string(out), "not deleted: d/moved.before-recovery")
 }
 

@@ -22,8 +22,8 @@ import (
 var sources embed.FS
 
 var commonParts = []string{
-	"engine", "steps", "server", "table", "waits", "files", "backups", "own_backup", "repaired", "lock", "tasks", "record", "differences",
-	"fields", "other_runs", "leftovers", "progress",
+	"engine", "steps", "server", "table", "waits", "files", "backups", "own_backup", "repaired", "lock", "tasks", "cleanup", "record",
+	"differences", "fields", "other_runs", "leftovers", "progress",
 }
 
 var (

@@ -274,7 +274,7 @@ func (r *Recovery) introduction(b *bytes.Buffer, sites []analyze.Site) {
 		line("  sh recover.sh cleanup     delete the old data, once you have checked the restored data")
 	} else {
 		line("  sh recover.sh undo        restore the original files, unless a server has written since")
-		line("  sh recover.sh cleanup     delete the backups of the originals, once the cluster is confirmed")
+		line("  sh recover.sh cleanup     delete what this and earlier recoveries have kept, once the cluster is confirmed")
 	}
 	line("")
 	if inPods(sites) {

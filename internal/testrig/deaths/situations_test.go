@@ -306,7 +306,7 @@ func rootNeedsPassword(d *desk) {
 	typed := d.asRoot("node1", `(sleep 5; printf 'x y\n\n\n\n'; sleep 5) | script -qec 'sh /home/ops/recover.sh --local --after 3' /dev/null`, 0)
 	assert.Contains(d, typed, "Password of the database user root")
 	assert.NotContains(d, typed, "x y", "the password is not echoed")
-	assert.Contains(d, d.must(0, "MYSQL_PWD='x y' sh recover.sh --yes"), "node1: Already done at")
+	assert.Contains(d, d.must(0, "MYSQL_PWD='x y' sh recover.sh --yes"), "This run resumes an earlier one")
 	d.asRoot("node1", `MYSQL_PWD='x y' mariadb -e "ALTER USER root@localhost IDENTIFIED VIA unix_socket"`, 0)
 }
 

@@ -145,7 +145,7 @@ func (s *surprised) cutDuringTransfer(joiner string, victims ...string) {
 	s.everywhere("tc qdisc del dev eth0 root 2>/dev/null; ip neighbour flush all")
 	s.powerOn(victims...)
 	s.asRoot("node1", "! ls -d /var/lib/lastwrite/*/*/busy", 0) // the remote part has ended too
-	require.Equal(s, 4, status)
+	require.Contains(s, []int{1, 4}, status)                    // 4 if a host that is left has seen the cluster change
 	s.followScreens(status, out)
 }
 

@@ -172,7 +172,7 @@ func TestScriptAfterItsEnd(t *testing.T) {
 		two.run(0, "cleanup", "--yes")
 		kept, err := filepath.Glob(filepath.Join(two.data, "*.before-recovery*"))
 		require.NoError(t, err)
-		assert.Equal(t, []string{older}, kept, "only what this script kept is deleted")
+		assert.Equal(t, []string{older}, kept, "a file is deleted only if a script has kept it")
 
 		two.do("power_off")
 		assert.Regexp(t, `finished here at 2\d{3}-.*\n.*new outage`, two.run(4, "--yes"))

@@ -49,6 +49,9 @@ func TestScriptWaitsForTheBackup(t *testing.T) {
 
 			h.answers = answers
 			assert.Contains(t, h.runBeside(5, options...), "point of no return")
+
+			h.answers = "s\n\nq\n"
+			assert.NotContains(t, h.runBeside(5, options...), "the backup is complete")
 		})
 	}
 }

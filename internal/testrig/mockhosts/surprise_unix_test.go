@@ -63,7 +63,9 @@ func assertStopsAt(t *testing.T, surprises []surprise) {
 						calls = one.calls()
 					}
 				})
-				assert.Equal(t, 4, status, out)
+				isUnreachable := strings.Contains(s.change, ".away")
+				assert.Equal(t, map[bool]int{true: 1, false: 4}[isUnreachable], status, out)
+				assert.Equal(t, isUnreachable, strings.Contains(out, "run the same command again"))
 				assert.Equal(t, calls, one.calls())
 				assert.Contains(t, out, "\nlastwrite collect --ssh node1=root@node1,node2=ops@node2,node3=root@node3 --out incident-2\n")
 				assert.Regexp(t, `\n  node1: \w+.*\n  node2: down`, out)

@@ -109,45 +109,25 @@ new_originals() {
 }
 
 # kept_originals lists those that are still there.
-kept_originals() {
-	cat "$state"/*/*.originals 2>/dev/null | while read -r number original; do
+kept_originals() { originals_in "$state"; }
+
+# originals_in NOTES does so for any script.
+originals_in() {
+	cat "$1"/*/*.originals 2>/dev/null | while read -r number original; do
 		find_original "$number" "$original"
 	done | sort -u
 }
 
-# find_original INODE PATH prints the present path of an original. After its start on Debian, MariaDB takes each
-# folder of its data directory for a database, and encodes the "+" and "-" in its name (measured with 11.8).
+# find_original INODE PATH prints the present path of an original. A later recovery appends a time or a number to it. After its start
+# on Debian, MariaDB takes each folder of its data directory for a database, and encodes the "+" and "-" in its name (measured with 11.8).
 find_original() {
-	for candidate in "$2" "$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')"; do
+	for candidate in "$2" "$(say "$2" | sed 's,/lost+found/,/lost@002bfound/,')" "$2"[-.]*; do
 		if [ -e "$candidate" ] && [ "$(inode "$candidate")" = "$1" ]; then say "$candidate" && return; fi
 	done
 
 	# The server creates the new folder, so it has another inode. The random part of its name identifies it.
 	candidate=${2%/*}/$(say "${2##*/}" | sed 's/-/@002d/g')
 	case $2 in */before-recovery-??????-sst_in_progress) [ ! -d "$candidate" ] || say "$candidate" ;; esac
-}
-
-list_originals() {
-	kept_originals | while read -r original; do du -sh "$original"; done | sed 's/^/  /'
-	say "  the copies in $state"
-}
-
-delete_originals() {
-	cat "$state"/*/*.originals 2>/dev/null | sort -u | while read -r number recorded; do
-		original=$(find_original "$number" "$recorded")
-		if [ -z "$original" ]; then
-			say "No longer at this path, so not deleted: $recorded"
-			continue
-		fi
-
-		rm -rf "$original" || exit 1
-		say "Deleted $original"
-		case ${original%/*} in */lost@002bfound) rmdir "${original%/*}" 2>/dev/null || true ;; esac
-	done || stop 1 "Not all originals could be deleted. Fix the cause, then run cleanup again."
-
-	rm -f "$state"/*/*.copy "$state"/*/*.originals
-	rm -f "$state.rewritten" #[pods]
-	remove_volume_notes #[pods]
 }
 
 # restore_files puts back what one command changed.

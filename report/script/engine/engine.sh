@@ -37,9 +37,11 @@ next_collection() {
 	say "$collection-$attempt"
 }
 
+# replan_lines [INTRODUCTION]
+# shellcheck disable=SC2120 # only scripts for hosts pass it
 replan_lines() {
 	next=$(word "$(next_collection)")
-	next_action='Analyze again, and use the new script:'
+	next_action=${1:-Analyze again, and use the new script:}
 	[ -z "${other_run:-}" ] || next_action='If you cannot finish the script that is named below, analyze again, and use the new script:'
 	say "" "Start no server by hand. $next_action"
 	if [ "$planned_here" = yes ]; then
@@ -55,7 +57,7 @@ finish() { say "$@" && forget_superseded_run && show_other_run && exit 0; }
 usage() {
 	say "sh $0              show the plan, ask, and run its steps" \
 		"sh $0 undo         restore the original files, unless a server has written since" \
-		"sh $0 cleanup      delete the backups of the originals, once the cluster is confirmed"
+		"sh $0 cleanup      delete what this and earlier recoveries have kept, once the cluster is confirmed"
 	say "sh $0 compare      compare the rows of the nodes again" #[galera]
 	say "sh $0 resume-operator  start the other pods and resume mariadb-operator, without the remaining steps" #[galera_pods]
 	say "sh $0 release      remove the holds and masks of any recovery script, without finishing the steps" #[hosts]
@@ -133,6 +135,7 @@ approve() {
 		stepwise=yes
 		say "" "These steps are untested on the real system, so this script asks before each change. --yes runs them without questions."
 	fi
+	if [ $stepwise = no ] && is_approved_already; then return 0; fi
 	if [ $loses = yes ]; then
 		say ""
 		ask "This plan loses data, or may. Accept that, and run its steps? Type yes, or press Enter to stop here:"
@@ -145,6 +148,12 @@ approve() {
 	fi
 }
 
+# is_approved_already tells whether a run with the consent to all steps has begun to start servers. Until then, undo is the alternative.
+is_approved_already() {
+	if [ "$mode" = order ]; then [ -n "$(surveyed_with approved yes)" ]; return; fi #[hosts]
+	[ -f "$state/approved" ]
+}
+
 read_options() {
 	mode=go task='' yes=no stepwise=no only='' stage='' targets=$preset_targets given=0 checksums=no peer_check=yes
 	sudo=${SUDO_USER:+sudo }
@@ -152,7 +161,7 @@ read_options() {
 	space_check=yes donor_is_watched=no is_member=no DISCARD='' #[galera_hosts]
 	bootstrap=''
 	compare_seconds='' other_reading='' in_place='' #[galera]
-	relay='' alone=no #[hosts]
+	relay='' alone=no agreed_list='' #[hosts]
 	while [ $# -gt 0 ]; do
 		case $1 in
 		undo | cleanup | release) mode=$1 task=$1 ;;
@@ -179,6 +188,7 @@ read_options() {
 		--member) is_member=yes ;; #[galera_hosts]
 		--alone) alone=yes ;; #[galera_hosts]
 		--relay | --agreed) relay=$1 ;; #[hosts]
+		--listed) [ $# -gt 1 ] || stop 3 "$1 needs a value."; agreed_list=$2; shift ;; #[hosts]
 		--password-stdin) IFS= read -r MYSQL_PWD && export MYSQL_PWD ;;
 		--after | --node | --stage | --ssh | --keep)
 			[ $# -gt 1 ] || stop 3 "$1 needs a value."

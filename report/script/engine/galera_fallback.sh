@@ -88,7 +88,7 @@ leave_joint_start() {
 		record "$state/was-running" '' && record "$state.unconfirmed" ''
 		rm -f "$state"/*/*.now
 	fi
-	rm -f "$state/started" "$state/phase-$me" "$state/latest" "$state/after" "$state/waited-before" "$state/held"
+	rm -f "$state/started" "$state/phase-$me" "$state/latest" "$state/after" "$state/waited-before" "$state/held" "$state/approved"
 	record "$state/fallback" "$bootstrap"
 	note "leaving the joint start for the bootstrap of $(called "$bootstrap")"
 	flush_notes
@@ -124,13 +124,14 @@ fall_back() {
 	fi
 
 	"plan_from_$candidate"
+	rm -f "$scratch"/earlier-steps-* # they have the numbers of the joint start
 	bootstrap=$candidate all=$(steps) is_surveyed=no
 	run_everywhere
 	exit
 }
 
 survey_anew() {
-	rm -f "$scratch/outdated" "$scratch/surprises"
+	rm -f "$scratch/outdated" "$scratch/unreachable" "$scratch/surprises"
 	: >"$scratch/active"
 	survey_hosts "$everyone"
 }

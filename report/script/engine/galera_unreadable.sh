@@ -101,12 +101,22 @@ require_no_unreadable_table() {
 	done
 }
 
-# require_new_data_readable precedes the deletion of the located node's old data. A comparison may not have reached every table.
+# require_new_data_readable precedes the deletion of old data. A comparison may not have reached every table.
 require_new_data_readable() {
-	is_in "$which" "$replaced_nodes" || return 0
-	if [ -z "$ask_sql" ] || [ "$seen" = unknown ]; then
-		say "" "NOT read: this script cannot query the server of $self. Read all its tables before you delete its old data."
-		return
-	fi
-	read_all_tables "$which" || stop 1 "$(say "Nothing was deleted: $self has not read all its tables." && advise_on_unreadable)"
+	[ "$agreed_list" != none ] || return 0 # this call only lists it #[hosts]
+	unread=''
+	for member in $launched; do
+		if [ ! -f "$state/cleaned" ] && is_in "$member" "$replaced_nodes"; then unread="$unread $member"; fi
+	done
+	if say "$earlier_originals" | while read -r original; do [ ! -d "$original" ] || say found; done | grep -q .; then unread=$me; fi #[hosts]
+
+	for member in $unread; do
+		locate "$member"
+		observe
+		if [ -z "$ask_sql" ] || [ "$seen" = unknown ]; then
+			say "" "NOT read: this script cannot query the server of $self. Read all its tables before you delete its old data."
+		elif ! read_all_tables "$which"; then
+			stop 1 "$(say "Nothing was deleted: $self has not read all its tables." && advise_on_unreadable)"
+		fi
+	done
 }

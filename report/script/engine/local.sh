@@ -135,7 +135,6 @@ confirm_part() {
 
 show_remaining_steps() {
 	if [ $partial = yes ]; then say "The cluster is not complete yet. Run this script here again to confirm it."; fi
-	if [ $partial = no ] && [ -n "$launched" ] && [ "$expected_members" -gt 1 ]; then earlier='' queued=''; fi
 	[ -z "$earlier$queued$reminders" ] || say "Next, on the other hosts:$earlier$queued$reminders"
 	remind_of_holds "$(bystanders)"
 }

@@ -11,10 +11,10 @@ start_time() { { cat /proc/sys/kernel/random/boot_id && cut -d ' ' -f 22 "/proc/
 # lock stops if this script already runs here. It does not fail on a full disk, where undo
 # must still work.
 lock() {
+	await_disconnected_run #[hosts]
 	stale=no
 	if ! mkdir "$state/busy" 2>/dev/null && [ -d "$state/busy" ]; then
-		if holder=$(cat "$state/busy/process" 2>/dev/null) && kill -0 "$holder" 2>/dev/null &&
-			[ "$(cat "$state/busy/since" 2>/dev/null)" = "$(start_time "$holder")" ]; then
+		if is_locked; then
 			say "" "This script is already running on this host, as process $holder. To end that run:  kill $holder"
 			exit 1
 		fi
@@ -26,6 +26,25 @@ lock() {
 	} 2>/dev/null
 	if [ $stale = yes ]; then await_orphans; fi
 	if [ -f "$state/busy/process" ]; then exec 9<"$state/busy/process"; fi
+}
+
+# is_locked sets $holder to the process that has the lock, and fails if that has ended.
+is_locked() {
+	holder=$(cat "$state/busy/process" 2>/dev/null) && kill -0 "$holder" 2>/dev/null &&
+		[ "$(cat "$state/busy/since" 2>/dev/null)" = "$(start_time "$holder")" ]
+}
+
+# await_disconnected_run waits for a step of --ssh whose connection was lost. It notices that within a minute, and completes an edit.
+# A step whose heartbeat still arrives belongs to a second operator, and is not waited for.
+await_disconnected_run() {
+	[ -f "$state/busy/remote" ] && is_locked || return 0
+	rm -f "$state/busy/beat"
+	seconds=0
+	while tick && is_locked && [ ! -f "$state/busy/beat" ]; do
+		seconds=$((seconds + 1))
+		[ $((seconds % 20)) -ne 3 ] || say "   waiting for $seconds s: the step of the last run is still running here, as process $holder"
+	done
+	locate "$me"
 }
 
 unlock() { rm -rf "$state/busy"; }

@@ -14,6 +14,24 @@ expect_backup() {
 	record "$state/backed-up-$1" ''
 }
 
+#[if hosts]
+# await_backup_everywhere asks only once for the backup of $those nodes: their hosts keep the answer.
+await_backup_everywhere() {
+	answer_note=backed-up-${current#backup} is_answered=yes
+	for number in $those; do
+		is_in "$number" "$everyone" && [ -n "$(in_state_of "$number" "ls $answer_note started 2>/dev/null" </dev/null)" ] || is_answered=no
+	done
+	[ $is_answered = no ] || return 0
+
+	(show_step)
+	await_backup "$those"
+	[ $yes = no ] || return 0
+	for number in $those; do
+		if is_in "$number" "$everyone"; then in_state_of "$number" ": >$answer_note" </dev/null; fi
+	done
+}
+
+#[end]
 # await_backup NODES
 await_backup() {
 	if [ "$yes" = yes ]; then

@@ -71,9 +71,10 @@ heartbeat() {
 
 # end_with_connection ends this run on a host when the heartbeat ends, or is silent for a minute.
 end_with_connection() {
+	true 2>/dev/null >"$state/busy/remote"
 	trap 'interrupted "The controlling script has ended this step, or its heartbeat no longer arrives."' USR1
 	{
-		while [ -n "$(limited 60 'dd bs=1 count=1 <&4')" ]; do :; done
+		while [ -n "$(limited 60 'dd bs=1 count=1 <&4')" ]; do true >"$state/busy/beat"; done
 		kill -s USR1 $$
 	} 4<&3 >/dev/null 2>&1 9<&- &
 	watchdog=$!
@@ -137,7 +138,7 @@ distribute() {
 		grep -qsx copied "$scratch/sent-$number" || { rm -f "$scratch"/early-*; send_script "$number"; }
 		case $?.$task in
 		0.*) everyone="$everyone $number" ;;
-		255.) replan "Nothing was done: $self cannot be reached as $destination. When it can, run this script again." ;;
+		255.) end_unreachable "Nothing was done: $self cannot be reached as $destination." ;;
 		255.*) failed="$failed $self" ;;
 		*) stop 1 "Nothing was done: cannot write to $keep on $self as root.$(without_sudo)" ;; #[!login]
 		*) stop 1 "Nothing was done: cannot write to $keep in the home directory on $self." ;; #[login]
@@ -190,14 +191,14 @@ show_everywhere() {
 
 # task_everywhere runs undo, cleanup, release or --status on each host.
 task_everywhere() {
-	if [ "$task" = cleanup ] && [ $yes = no ]; then
-		ask "Delete the kept originals on all hosts? They may hold the only copy of discarded transactions. Type yes:"
-		[ "$answer" = yes ] || stop 5 "Nothing was deleted."
+	if [ "$task" = cleanup ]; then
+		clean_everywhere
+	else
+		for number in $everyone; do
+			say ""
+			there "$number" "$task" --yes || failed="$failed $(called "$number")"
+		done
 	fi
-	for number in $everyone; do
-		say ""
-		there "$number" "$task" --yes || failed="$failed $(called "$number")"
-	done
 	[ -z "$failed" ] || stop 1 "$task failed on$failed. See the errors above."
 	if [ "$task" = cleanup ]; then
 		for number in $everyone; do as_root "$number" "rm -f $copy" </dev/null; done

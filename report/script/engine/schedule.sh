@@ -25,6 +25,7 @@ everywhere() {
 		require_assumptions "$everyone"
 		if is_restore; then show_survey; fi #[galera]
 		notice_surveyed_run
+		for number in $everyone; do surveyed "$number" finished-step >"$scratch/earlier-steps-$number"; done
 		warn_of_logins "$(surveyed_with login missing)" #[manticore]
 		surveyed_at=$(date +%s)
 		approve
@@ -37,6 +38,7 @@ everywhere() {
 run_everywhere() {
 	left_out='' are_waiting_held=no transfer_advice='' batch_steps='' batch_nodes=''
 	for current in $(say "$all" | cut -d ' ' -f 1); do step_everywhere; done
+	is_repeated=no
 	[ -z "$left_out" ] || end_without_joiners
 
 	say "" "Confirming the result."
@@ -47,10 +49,13 @@ run_everywhere() {
 	compare_contents "$scratch/contents" #[manticore]
 	[ $compares_rows = no ] || compare_rows #[galera]
 
-	say "" "All steps are done on all hosts."
-	remind_of_holds "$unwatched"
 	if is_doubt_ended; then incident=$incident_if_equal; fi #[galera]
-	show_incident "$(reported_by "$everyone $base" confirmed | tail -n 1)"
+	final_state=$(reported_by "$everyone $base" confirmed | tail -n 1)
+	show_incident "$final_state"
+
+	say "" "All steps are done on all hosts.${final_state:+ Last confirmed on $final_state}"
+	[ -z "$(surveyed_with originals yes)" ] || remind_of_cleanup
+	remind_of_holds "$unwatched"
 	[ -z "$lost_warning" ] || say "" "$lost_warning"
 	[ -z "$unreached" ] || say "NOT done on $(called "$unreached"), which had no target. If such a host comes back, run this there first:" \
 		"sh $(word "${0##*/}") --node NAME"
@@ -81,12 +86,14 @@ step_everywhere() {
 	[ -n "$those" ] && ! is_in "$current" "$advice_steps" || return 0
 	if is_in "$current" "$comparison_steps"; then require_equal_rows; return; fi #[galera]
 	case $current in backup*) if [ "$those" = "$base" ] && is_doubt_ended; then return 0; fi ;; esac #[galera]
-	case $current in backup*) (show_step); await_backup "$those"; return ;; esac
+	case $current in backup*) await_backup_everywhere; return ;; esac
 
 	# A later step of the other nodes may need all members.
 	if [ -n "$left_out" ] && [ "$current" -gt "$first_join" ] && [ -n "$(without "$those" "$joiners")" ]; then end_without_joiners; fi
 
-	(step_asks=no; show_step; [ $step_asks = yes ]) && asks=yes || asks=no
+	# The hosts check a step that an earlier run has done, too. Its heading would look like a second bootstrap.
+	is_repeated=no asks=no
+	if ! asks_each && was_done_earlier; then is_repeated=yes; elif (step_asks=no; show_step; [ $step_asks = yes ]); then asks=yes; fi
 	subtract "$those" "$everyone" && absent=$remaining
 	subtract "$those" "$absent" && unreached=$unreached${absent:+ $absent} those=$remaining
 	if is_in "$current" "$donor_steps"; then keep_only_donor; fi #[galera]
@@ -112,6 +119,10 @@ step_everywhere() {
 	start_other_managers "$everyone" #[pacemaker]
 	[ "$(reported_by "$those" "digest-$current" | sort -u | wc -l)" -le 1 ] ||
 		require_yes "The hosts printed DIFFERENT lines in step $current" "The hosts printed DIFFERENT lines. Continue anyway?"
+}
+
+was_done_earlier() {
+	for number in $those; do grep -qsx "$current" "$scratch/earlier-steps-$number" || return 1; done
 }
 
 # require_survey checks all members, unless that has just been done.
@@ -289,10 +300,10 @@ on_stage() {
 		result=$?
 		[ $result -eq 0 ] || say "$1" >>"$scratch/status-$result"
 		case $result in
-		0) is_in "$2" 'hold recover' || say "done" ;;
+		0) is_in "$2" 'hold recover' || [ "$is_repeated" = yes ] || say "done" ;;
 		4) : >"$scratch/outdated" ;;
 		5) : >"$scratch/needs-operator" ;;
-		255) say "The connection to $host was lost." >>"$scratch/surprises" ;;
+		255) say "The connection to $host was lost." >>"$scratch/surprises" && : >"$scratch/unreachable" ;;
 		esac
 
 		# The other hosts of such a step would wait for this one. An edit is never interrupted for that.

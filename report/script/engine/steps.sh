@@ -68,13 +68,7 @@ run() {
 	if [ "$how" = compares ]; then how=asks; fi #[galera_hosts]
 	[ "$asks" = no ] || step_asks=yes #[hosts]
 	if [ "$mode" = go ]; then
-		read_note "$run/done"
-		finished_at=$note_text
-		if ! reconcile "$@"; then
-			# --ssh has printed the command. A crash recovery has just run, together with those of the other hosts.
-			if [ -n "$stage" ] && [ -n "$finished_at" ] && [ "$command_kind" != recovers ]; then say "Already $finished_at."; fi
-			return 0
-		fi
+		reconcile "$@" || return 0
 		if [ "$order" != whenever ] && { [ $serves = yes ] || is_in "$order" 'after turns'; }; then await_other_hosts; fi #[hosts]
 	fi
 	if [ -z "$stage" ] || [ "$mode" = show ]; then
@@ -282,6 +276,7 @@ before_start() {
 	ready_to_start
 	say "$me" | tr ' ' '\n' >>"$state/started" || stop 1 "Cannot write to $state. Is the disk full?"
 	set_phase started
+	[ $stepwise = yes ] || record "$state/approved" ''
 	permit_start #[systemd]
 	start_manager #[pacemaker]
 }
@@ -324,17 +319,19 @@ conclude() {
 	if [ $checksums.$compares_rows = yes.no ]; then say "No checksums: only Galera nodes support them."; fi
 	[ -z "$stage" ] || return 0
 	[ $compares_rows = no ] || compare_rows #[galera]
+	if [ $partial = no ] && [ -n "$launched" ] && [ "$expected_members" -gt 1 ]; then earlier='' queued=''; fi #[hosts]
+	if [ "$partial$earlier$queued" = no ] && [ -n "$launched" ] && [ "$seen" != unknown ]; then show_incident "$self: $reason."; fi
+
 	say "" "All steps of $who are done (finished at $(cat "$state/finished")). Log: $state/log"
 	show_remaining_steps #[hosts]
-	if [ $partial = no ] && [ -z "$earlier$queued" ]; then
-		if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then say "When the data has been checked, delete the kept originals:  $again cleanup"; fi
-		[ "$seen" = unknown ] || [ -z "$launched" ] || show_incident "$self: $reason."
-	fi
+	if [ "$partial$earlier$queued" = no ] && [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then remind_of_cleanup; fi
 	[ -z "$lost_warning" ] || say "" "$lost_warning"
 	[ $compares_rows = no ] || say "" "$rows_summary" #[galera]
 }
 
-# show_incident RESULT prints the paragraph for the ticket.
+remind_of_cleanup() { say "When the data has been checked, delete the kept originals:  $again cleanup"; }
+
+# show_incident RESULT prints the paragraph for the ticket. It precedes the result, which has to be on the last screen.
 show_incident() {
 	[ -n "$incident" ] || return 0
 	duration=''

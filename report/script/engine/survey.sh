@@ -20,6 +20,8 @@ report_member() (
 	report_field description "$(describe_member)"
 	if [ "$seen.$started.${reaction:-}" = serving.no.refuse ]; then report_field unplanned yes; fi
 	if is_held; then report_field held yes; fi
+	if [ -f "$state/approved" ]; then report_field approved yes; fi
+	if [ -f "$state/edited" ] && [ ! -f "$state/cleaned" ]; then report_field originals yes; fi
 	if [ -f "$state/log" ]; then report_field finished-step "$(finished_steps)"; fi
 #[if galera]
 	report_reach
@@ -70,11 +72,11 @@ survey_host() {
 
 	case $result in
 	0) say "$(called "$1") has not reported its state. Does ssh run commands there?" ;;
-	255) say "$(called "$1") cannot be reached. If only the connection failed, run this script again." ;;
+	255) say "$(called "$1") cannot be reached." && : >"$scratch/unreachable" ;;
 	*) without_fields "$scratch/survey-$1" | sed '/^$/d' ;;
 	esac >>"$scratch/surprises"
 	[ "$result" -ne 9 ] || say "$1" >"$scratch/rejected" #[password]
-	is_in "$result" '0 1 9' || : >"$scratch/outdated"
+	is_in "$result" '0 1 9 255' || : >"$scratch/outdated"
 }
 
 require_assumptions() {
@@ -120,10 +122,18 @@ show_survey() {
 	[ -z "$(surveyed_with held yes)" ] || hold_notice
 }
 
+# end_unreachable ends a run that has lost a connection. The plan may still be right, and the next run checks that.
+end_unreachable() {
+	advice_for_loss=$(replan_lines 'Only if a host does not come back, analyze again:')
+	if is_restore; then advice_for_loss=''; fi #[galera_hosts]
+	stop 1 "$(say "$1" "" "When all hosts can be reached, run the same command again. It continues where this run was." "$advice_for_loss")"
+}
+
 # give_up ends a run on all hosts, with the reason and the state that it leaves.
 give_up() {
 	notice_surveyed_run
 	[ ! -f "$scratch/outdated" ] || replan "$1"
+	[ ! -f "$scratch/unreachable" ] || end_unreachable "$(say "$1" && show_survey)"
 	[ ! -f "$scratch/needs-operator" ] || stop 5 "$1
 $(show_survey)
 

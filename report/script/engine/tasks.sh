@@ -40,7 +40,8 @@ To finish the recovery, run this script again. To remove only its holds:  $again
 # cleanup deletes the originals and copies that the steps kept. The log stays.
 cleanup() {
 	require_no_unreadable_table #[galera]
-	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished."
+	[ -f "$state/finished" ] || stop 1 "Nothing was deleted: the steps of $self are not finished.
+If a later script has finished the recovery, run cleanup with that one."
 #[if galera]
 	[ ! -f "$state/rows-differ" ] || stop 1 "Nothing was deleted: the nodes had different rows. When that is repaired, run this script with \"compare\".
 To accept the difference instead, delete $state/rows-differ."
@@ -56,17 +57,14 @@ To accept the difference instead, delete $state/rows-differ."
 		observe
 		is_complete || [ "$seen" = unknown ] || stop 1 "Nothing was deleted: the cluster is not complete on $self ($reason)."
 		[ -z "$(contradict_plan)" ] || replan "$(contradict_plan)" #[galera]
-		[ -f "$state/cleaned" ] || require_new_data_readable #[galera]
 	done
+	locate "$me" && find_earlier_originals #[hosts]
+	require_new_data_readable #[galera]
 	me=$(sort -u "$state/edited" 2>/dev/null | paste -s -d ' ' -) #[pods]
-	say "" "The originals of $who, which may hold the only copy of discarded transactions:"
-	files list_originals
-	if [ "$yes" = no ] && [ -f "$state/edited" ]; then
-		ask "Delete them? Type yes, or press Enter to keep them:"
-		[ "$answer" = yes ] || stop 5 "Nothing was deleted."
-	fi
+	confirm_cleanup
 	: >"$state/cleaned"
 	files delete_originals
+	delete_earlier_originals || stop 1 "Not all originals could be deleted. Fix the cause, then run cleanup again." #[hosts]
 	if is_restore; then remove_work_directory; fi #[galera_hosts]
 	rm -rf "$state/OUT"
 	[ "${only:+$0}" = "$keep/recover-$id.sh" ] || rm -f "$keep/recover-$id.sh" # --ssh may still need it for other nodes of this host
