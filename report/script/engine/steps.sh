@@ -156,6 +156,8 @@ perform() {
 	run_logged "$@"
 	if [ "$how.$status.$protocol.$engine" = starts.0.galera.docker ]; then hold_containers; fi # a new container has its restart policy again #[galera containers]
 	if [ "$command_kind" = recovers ]; then files accept_server_writes; fi #[galera]
+	# A node that has missed a bulk import aborts when it rejoins, and its unit restarts it for an SST (measured with 32.2.41). #[manticore]
+	if [ "$command_kind" = network ]; then status=0; fi # await repeats the query #[manticore]
 	[ $status -eq 0 ] || command_failed "The command failed with status $status" $#
 	if [ "$command_kind" = recovers ]; then confirm_position; fi #[galera_hosts]
 	if [ "$command_kind" = recovers ]; then confirm_pod_position; fi #[galera_pods]
