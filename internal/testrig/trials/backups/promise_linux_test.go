@@ -27,6 +27,8 @@ type promiseTrial struct {
 	*loadTrial
 	zone   string // of lastwrite
 	counts map[string]int
+
+	database string // what the operator types for a dump that names none
 }
 
 const smallServer = "--innodb-buffer-pool-size=32M --loose-innodb-log-file-size=8M --loose-debug-no-sync"
@@ -91,6 +93,11 @@ func (p *promiseTrial) restore(t *testing.T, paths []string, ask func(*sql.DB) e
 	}
 
 	defer p.dropDatabases(t)
+	if command, hasPlaceholder := strings.CutSuffix(load[0], " DATABASE"); hasPlaceholder {
+		p.run(t, "CREATE DATABASE `"+p.database+"`")
+		load[0] = command + " " + quotedWords([]string{p.database})
+	}
+
 	line := "cd " + quotedWords([]string{t.TempDir()}) + " && " + load[0] + prose.If(load[1] != "", " && sh %s $login", load[1])
 	if out, isOK := p.typed(t, p.zone, line); !isOK {
 		return fmt.Errorf("%s fails: %s", load[0], tail(out))

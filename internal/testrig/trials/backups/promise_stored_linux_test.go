@@ -103,8 +103,13 @@ func (p *promiseTrial) whyLeftOut(t *testing.T, b listedBackup, all []listedBack
 	return "a duplicate, or in an archive that was restored"
 }
 
+var firstTable = regexp.MustCompile(`(?m)^([^ .]+)\.`)
+
 func (p *promiseTrial) judgeStored(t *testing.T, b listedBackup, chain []string) {
 	want, plainErr := p.restorePlainly(t, b, chain)
+	if table := firstTable.FindStringSubmatch(want); table != nil {
+		p.database = table[1]
+	}
 	err := p.restore(t, chain, func(db *sql.DB) error { return errors.Join(plainErr, compareContent(db, want)) })
 
 	outcome := fmt.Sprintf("%s %s, %s", b.Verdict, prose.Either(b.Kind == "dump", "dump", "physical backup"), describeRestore(err))
