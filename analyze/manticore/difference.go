@@ -215,6 +215,10 @@ func compareTable(g *state.Group, a, b *state.Member, name string) analyze.Secti
 		return s
 	}
 	switch {
+	case g.HasEarlierLife(a, b, name), g.HasEarlierLife(b, a, name):
+		earlier := prose.Either(x.Whole > y.Whole, a.NodeName(), b.NodeName())
+		s.Reason = fmt.Sprintf("it was replaced after %s had left, so its TIDs are not comparable", earlier)
+		return s
 	case logs.Rows && (a.HasSkipped(name, b) || b.HasSkipped(name, a)):
 		short := prose.Either(a.HasSkipped(name, b), a.NodeName(), b.NodeName())
 		s.Reason = fmt.Sprintf("%s has skipped transactions, and has the later ones under lower TIDs from %s on", short, prose.Number(logs.At))
@@ -234,20 +238,25 @@ func compareTable(g *state.Group, a, b *state.Member, name string) analyze.Secti
 	s.OnlyA, s.OnlyB = logged(a.Host, name, g.Alone(a, b, name), x.Whole), logged(b.Host, name, g.Alone(b, a, name), y.Whole)
 	sameTIDs := x.Whole == y.Whole && x.Start == y.Start
 	s.Identical = alike && !logs.Rows && s.Different == 0 && sameTIDs
-	if state.MayDifferByFiles(a, b, name) {
-		s.Identical = false
-		s.Reason += ", but a bulk import or an ALTER CLUSTER may have reached only one of them" + documentsOf(a, b, name)
+	if doubt := importDoubt(a, b, name); doubt != "" && !logs.Rows {
+		s.Identical, s.Reason = false, s.Reason+doubt
 	}
 	return s
 }
 
-// documentsOf returns a clause with the documents that two members have in a table, "" unless both are counted.
-func documentsOf(a, b *state.Member, name string) string {
-	x, y := a.IntactDocuments(name), b.IntactDocuments(name)
-	if x == nil || y == nil {
+// importDoubt returns a clause about what the TIDs of a table do not count, "" if they count all that differs.
+func importDoubt(a, b *state.Member, name string) string {
+	const doubt = ", but a bulk import or an ALTER CLUSTER may have reached only one of them"
+	switch x, y := a.IntactDocuments(name), b.IntactDocuments(name); {
+	case !state.MayDifferByFiles(a, b, name):
 		return ""
+	case x == nil || y == nil:
+		return doubt
+	case *x == 0 && *y == 0:
+		return ""
+	default:
+		return fmt.Sprintf("%s: %s has %s, and %s has %s", doubt, a.NodeName(), prose.Count(*x, "document"), b.NodeName(), prose.Number(*y))
 	}
-	return fmt.Sprintf(": %s has %s, and %s has %s", a.NodeName(), prose.Count(*x, "document"), b.NodeName(), prose.Number(*y))
 }
 
 // tableHistory says whether a fork of the cluster affects a table whose binlogs do not show one.

@@ -117,7 +117,9 @@ func (p *Part) HasOutlasted(o *Part) bool {
 	offset := p.Host.UtcOffset() - o.Host.UtcOffset()
 	if other.wasShutDown() {
 		end := other.LastTime().Add(offset)
-		return own != nil && own.Start().Before(end) && own.LastTime().After(end)
+		// Without pc.bootstrap, a node is Primary alone only after all others have left. Its log need not have a later line.
+		wasLeftAlone := p.View != nil && len(p.View.Members) == 1 && !p.View.Bootstrap && !o.LedAlone()
+		return own != nil && own.Start().Before(end) && (own.LastTime().After(end) || wasLeftAlone)
 	}
 
 	// The log of a crashed server does not show when it ended, but gvwstate.dat has its last Primary Component.

@@ -252,8 +252,8 @@ func (r *joinProcedure) joins() (out []recovery.Action) {
 					"If it prints non-primary, " + why
 			}
 
-			// A running node compares no cluster_epoch when it rejoins, so it gets only the statement, and not the files (measured with 29.2.0).
-			why += prose.If(!g.NewestServer().AtLeast(ondisk.HasFilesSeqno), ". Until then, run no ALTER CLUSTER ADD: the node would not get that table")
+			// A running node of 29.2.0 rejoins without the files of that table. One of 32.2.41 gets them, but keeps the old binlog (measured).
+			why += ". Until then, run no ALTER CLUSTER ADD: the node could keep old documents of that table"
 			out = append(out, do.Check{SQL: askStatus(g), Expect: primary(g), NeedsNetwork: true, Why: why}.On(r.on(m.Host)))
 		}
 	}

@@ -21,8 +21,19 @@ import (
 func (r *Roster) Compared() *comparison {
 	c := &comparison{Roster: r, relations: map[[2]*Member]relation{}, overlaps: map[[2]*ondisk.Part]overlap{}, forks: map[[2]*ondisk.Part]*fork{}}
 	c.findSkips()
-	c.Branches = rank.Branches(r.Counted(), func(a, b *Member) bool { r := c.Relate(a, b); return r.Foreign || r.Diverged })
+	c.Branches = rank.Branches(r.Counted(), c.areApart)
 	return c
+}
+
+// areApart reports whether two members have different histories. Where their own files do not tell, those of an equal member may.
+func (c *comparison) areApart(a, b *Member) bool {
+	differ := func(x, y *Member) bool { r := c.Relate(x, y); return r.Foreign || r.Diverged }
+	if c.Relate(a, b).OK || differ(a, b) {
+		return differ(a, b)
+	}
+
+	areLevel := func(x, y *Member) bool { r := c.Relate(x, y); return r.OK && r.Order == 0 && !r.MayHaveForked }
+	return slices.ContainsFunc(c.Counted(), func(o *Member) bool { return areLevel(a, o) && differ(o, b) || areLevel(b, o) && differ(o, a) })
 }
 
 // Ranked finds the members that hold the most.

@@ -65,6 +65,12 @@ func (m *Member) tablesAlteredAfter(o *Member) (names []string) {
 	return names
 }
 
+// HasEarlierLife reports whether the higher TID of a member that is behind belongs to a table that the other one has replaced.
+func (c *comparison) HasEarlierLife(m, o *Member, name string) bool {
+	r := c.Relate(m, o)
+	return r.OK && r.Order < 0 && m.Host.Held(name) > o.Host.Held(name) && mayBeReplaced(m, o, name)
+}
+
 // HasReplacedTable reports whether the sums of the TIDs of two members are not comparable.
 func HasReplacedTable(a, b *Member) bool {
 	return slices.ContainsFunc(a.Tables, func(name string) bool { return mayBeReplaced(a, b, name) })

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/cowsql"
 	cowsqlstate "github.com/lastwrite/lastwrite/analyze/cowsql/state"
 	"github.com/lastwrite/lastwrite/analyze/galera"
 	"github.com/lastwrite/lastwrite/analyze/recovery"
@@ -104,6 +106,10 @@ func diff(ctx context.Context, env invocation.Env, args []string, o *diffOptions
 	}
 	defer a.Close()
 
+	// The next refusals would ask for files that cannot help.
+	if all := a.Nodes(); o.Rows && len(all) > 0 && !slices.ContainsFunc(all, mayHaveRows) {
+		return refuseRows(all[0])
+	}
 	if archives := a.CollectedArchives(o.Nodes); archives != nil && (o.Rows || o.Tables) {
 		return diff(ctx, env, archives, o)
 	}
@@ -143,6 +149,14 @@ func diff(ctx context.Context, env invocation.Env, args []string, o *diffOptions
 	return nil
 }
 
+func mayHaveRows(n *analyze.Node) bool {
+	return n.System == (galera.System{}).Name() || n.System == (cowsql.System{}).Name()
+}
+
+func refuseRows(n *analyze.Node) error {
+	return invocation.Usage("--rows supports only cowsql, dqlite and Galera; %s", invocation.DescribeProduct(n))
+}
+
 // compare has the family of two nodes compare them, and compares the databases
 // where they can be rebuilt.
 func compare(a *invocation.Analysis, ctx context.Context, env invocation.Env, nodes [2]*analyze.Node, o *diffOptions) (*diffDocument, error) {
@@ -160,7 +174,7 @@ func compare(a *invocation.Analysis, ctx context.Context, env invocation.Env, no
 		return nil, invocation.Usage("--table is for Galera; of cowsql and dqlite nodes, diff compares all tables")
 	}
 	if o.Rows && !rebuilds && x.System != (galera.System{}).Name() {
-		return nil, invocation.Usage("--rows supports only cowsql, dqlite and Galera; %s", invocation.DescribeProduct(x))
+		return nil, refuseRows(x)
 	}
 	family := lists.First(systems.All(), func(s analyze.System) bool { return s.Name() == x.System })
 	found, err := family.Compare(ctx, x, y, o.Limit)
