@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,13 @@ const DifferentRowsID = "LWX027"
 
 // HaveDifferentRows reports whether recover.sh has found a table different on the nodes, and nothing shows a repair.
 func HaveDifferentRows(nodes []*Node) bool { return len(OpenDifferences(nodes)) > 0 }
+
+// AreOnDifferentSides reports whether recover.sh has found other rows on a than on b, and nothing shows a repair. nodes are those of their cluster.
+func AreOnDifferentSides(a, b *Node, nodes []*Node) bool {
+	return slices.ContainsFunc(OpenDifferences(nodes), func(d *rowDifference) bool {
+		return d.sides[a].isOne() && d.sides[b].isOne() && d.sides[a] != d.sides[b]
+	})
+}
 
 func RowsOf(n *Node) string { return prose.Either(n.System == "manticore", "documents", "rows") }
 

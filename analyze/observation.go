@@ -259,6 +259,8 @@ type Traces struct {
 	Distinctive  []string // files that usually differ between the members; the first with content gets the fingerprint
 	LooksRunning bool
 	Options      map[string]string // in effect; a value that may be a secret is ""
+	SetIn        map[string]string // the file of each option
+	Loose        []string          // the options with the prefix loose_
 }
 
 // A TracedReading reports the traces of its server. Traces is called after Finish.

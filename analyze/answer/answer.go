@@ -45,6 +45,12 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 		askToReadAll(a, c.Unread, given.Line("analyze"))
 		return
 	}
+	if isIntactServer(c) {
+		a.Kind = analyze.Fine
+		a.headline.say("It belongs to no cluster.", "If it is a standalone server, start it as usual. Otherwise, find the data directories of the cluster.")
+		a.Loses = lossOfIntactServer()
+		return
+	}
 	if len(c.Plans) == 0 && !v.Provisional {
 		a.Kind = analyze.Restore
 		a.headline.say(prose.Either(c.IsSingleServer(), "The database cannot be repaired from these files.", "No node can be repaired."), "Restore from a backup.")
@@ -87,6 +93,18 @@ func decide(a *draft, c *analyze.Cluster, given recovery.Request, several bool) 
 	default:
 		r.follow(a, c, p)
 	}
+}
+
+// isIntactServer reports whether the input is one server without Galera that was shut down, and in whose files no check has found an error.
+func isIntactServer(c *analyze.Cluster) bool {
+	if len(c.Plans) > 0 || !c.ShowsNoCluster || !c.IsSingleServer() || c.Unread != nil {
+		return false
+	}
+
+	n := c.Nodes[0]
+	isFaultless := !slices.ContainsFunc(c.Findings, isError) && !hasDamagedRows(n) && !hasFailed(n)
+	isAtRest := n.Ending == analyze.EndingClean && !n.Observed.Running
+	return isFaultless && isAtRest && n.Start.Outcome == analyze.Clean && n.Role != "replica"
 }
 
 // lastResort says how Incus and LXD get their instances back if the database is gone for good.

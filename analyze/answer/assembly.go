@@ -14,12 +14,14 @@ import (
 type assembly struct {
 	cluster *analyze.Cluster // as if the plan had been selected
 	plan    *analyze.Plan
+	// rebuilds are the command lines of the other plans that a plan without steps offers.
+	rebuilds []analyze.Command
 }
 
 func newAssembly(c *analyze.Cluster, p *analyze.Plan) assembly {
 	selected := *c
 	selected.Plans = []analyze.Plan{*p}
-	return assembly{cluster: &selected, plan: p}
+	return assembly{cluster: &selected, plan: p, rebuilds: offerRebuilds(c)}
 }
 
 // assembleProcedures numbers the commands of each plan, and gives it its procedures.
@@ -101,7 +103,7 @@ func (s assembly) procedure(commands []analyze.Command) analyze.Procedure {
 func (s assembly) withPreconditions(commands []analyze.Command) []analyze.Command {
 	c := s.cluster
 	if len(commands) == 0 {
-		commands = append(askWhetherServing(c), stepsForErrors(c)...)
+		commands = slices.Concat(askWhetherServing(c), stepsForErrors(c), s.rebuilds)
 	}
 
 	commands = newInterruption(c, commands).withCheck(slices.Clone(commands))

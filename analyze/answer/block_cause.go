@@ -31,6 +31,10 @@ func cause(c *analyze.Cluster) []analyze.BlockLine {
 		found = append(found, Title(c, &t)+".")
 	}
 
+	// The state calls the cluster healthy, which holds only until its next restart.
+	if isHealthy(c) && slices.ContainsFunc(c.Findings, isRestartFault) {
+		p.State = nil
+	}
 	state := lists.Where(p.State, func(text string) bool {
 		return !slices.ContainsFunc(p.Causes, func(x analyze.CausePart) bool { return x.Text == text })
 	})
@@ -110,8 +114,23 @@ func Notes(c *analyze.Cluster, all bool) []string {
 			notes = append(notes, text)
 		}
 	}
-	return slices.Concat(lists.Distinct(notes, prose.Ended), keptDirectoryNotes(c), phrase.DatabaseUsage(c.Usage))
+	return slices.Concat(lists.Distinct(notes, prose.Ended), keptDirectoryNotes(c), phrase.DatabaseUsage(c.Usage), outlook(c))
 }
+
+// outlook is for a healthy cluster. The page of an outage or of a recovery has more urgent things to say.
+func outlook(c *analyze.Cluster) []string {
+	if !isHealthy(c) || c.Incident != nil && c.Incident.Recovery != nil {
+		return nil
+	}
+
+	verdict := "Nothing was found that would stop a start after a power cut."
+	if len(c.Outlook) == 0 || hasError(c) || slices.ContainsFunc(c.Findings, isWarning) {
+		return c.Outlook
+	}
+	return append([]string{verdict}, c.Outlook...)
+}
+
+func isWarning(f analyze.Finding) bool { return f.Severity == analyze.Warning }
 
 // UsualWayOut returns what to do if a start hangs, unless the plan has its own advice, which is among the Notes.
 func UsualWayOut(c *analyze.Cluster) string {

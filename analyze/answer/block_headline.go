@@ -36,6 +36,10 @@ func blockHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 		return "These files are not enough to recover.", analyze.ToneFailed
 	case a.Kind == analyze.Wait:
 		return waitHeadline(c)
+	case isHealthy(c) && slices.ContainsFunc(c.Findings, isRestartFault):
+		return subject(c) + " serves, but would not come back safely after a power cut.", analyze.ToneFailed
+	case isIntactServer(c):
+		return "The server was stopped cleanly, and no fault was found.", analyze.ToneSound
 	case isHealthy(c):
 		return subject(c) + " is healthy.", analyze.ToneSound
 	}
@@ -90,7 +94,8 @@ func waitHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 // planHeadline says what the steps achieve, and whether data is lost.
 func planHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 	running, failed, started := names(c, isUp), names(c, hasFailed), startedNodes(&c.Answer)
-	restartsRunning := slices.ContainsFunc(started, func(name string) bool { return slices.Contains(running, name) })
+	members := names(c, func(n *analyze.Node) bool { return isUp(n) && !n.Observed.ServesAlone() })
+	restartsMember := slices.ContainsFunc(started, func(name string) bool { return slices.Contains(members, name) })
 	inSteps := prose.If(lastStep(&c.Answer) > 0, " in %s", prose.Count(lastStep(&c.Answer), "step"))
 	cost, tone := costOf(c), planTone(c)
 
@@ -113,7 +118,7 @@ func planHeadline(c *analyze.Cluster) (string, analyze.Tone) {
 		return naming(c, failed, " failed, and the cluster can be restarted"+inSteps+"."), tone
 	case len(failed) > 0 && cost == "":
 		return naming(c, failed, " failed, and can be brought back"+inSteps+"."), tone
-	case len(running) > 0 && !restartsRunning:
+	case len(members) > 0 && !restartsMember:
 		return naming(c, started, " can be brought back"+inSteps+cost+"."), tone
 	case cost != "":
 		return subject(c) + " can be recovered" + cost + ".", tone

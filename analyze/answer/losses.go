@@ -85,6 +85,11 @@ func unstated(why string) analyze.Losses {
 	return analyze.Losses{Kind: analyze.LossUnstated, Text: why}
 }
 
+// lossOfIntactServer is for a single server that needs no plan. Only a plan could prove that it has every write.
+func lossOfIntactServer() analyze.Losses {
+	return analyze.Losses{Known: true, Kind: analyze.LosesNothing, Text: "nothing is discarded"}
+}
+
 func risksOf(p *analyze.Plan) []string {
 	return lists.Distinct(lists.Where(p.Basis, hasRisk), func(x analyze.Premise) string { return x.Risk })
 }

@@ -28,7 +28,7 @@ func restartedWithTableOn(t *testing.T, names ...string) []maker {
 	})
 }
 
-func TestRunningNodesAreComparedOnlyAfterACrash(t *testing.T) {
+func TestTablesAreDoubtedWithoutProofOnlyAfterACrash(t *testing.T) {
 	accused := func(nodes []maker) []string {
 		found := lists.Where(judged(t, analyze.Options{}, nodes...)[0].Findings, func(f analyze.Finding) bool { return f.ID == "LWG185" })
 		return lists.Map(found, func(f analyze.Finding) string { return f.Node })

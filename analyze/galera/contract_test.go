@@ -42,6 +42,7 @@ func TestEffectContract(t *testing.T) {
 			"join-survivors": withFirst(running(analyze.StateServing)),
 			"new-uuid":       of(joiningBy(t, "mariabackup")...),
 			"standalone":     of(serverWithBadCoordinatorLog(t)),
+			"rebuild":        of(servingWithTableOn(t, "n2", "n3")...),
 			"force-primary":  withFirst(running(analyze.StateNoQuorum)),
 		},
 	})

@@ -144,6 +144,9 @@ func cluster(g *state.Group) analyze.Cluster {
 		if m.Aside() != "" && slices.ContainsFunc(g.Nodes, (*state.Model).IsPartlyRestored) { // the directory is no longer the state of its host
 			m.Node.Holds, m.Node.Ending = "old data, set aside", analyze.EndingUnknown
 		}
+		if m.IsNewInstallation() {
+			m.Node.Holds = "no tables; runs without Galera"
+		}
 		m.Draw(g)
 	}
 	applicable := checks.ClusterChecks
@@ -159,6 +162,7 @@ func cluster(g *state.Group) analyze.Cluster {
 	})
 	c.Sides, c.WritingSides = g.Sides(), g.WritingSides()
 	c.Plans = plans.Subject(g).Build(lists.Map(plans.WithOperator(g, plans.WithRollForward(g, plans.Drafts(g))), func(d plan.Draft) plan.Draft { return plans.CompleteDraft(g, d) })...)
+	c.Outlook = plans.Outlook(g)
 	c.IsRankedByPrevious = g.IsRankedByPrevious()
 	c.Comparable = comparableSites(g.Nodes)
 	g.AddPeers(&c)

@@ -82,6 +82,7 @@ func provocations(t *testing.T) []provocation {
 		{"LWG211", "n1", []maker{n("n1").with(withPrograms(nil, "galera_recovery"))}},
 		{"LWG211", "n1", []maker{n("n1").with(withPrograms(map[string]string{"ssl_cert": "", "ssl_key": ""}, "stunnel"))}},
 		{"LWG212", "n1", []maker{n("n1").with(func(m *state.Model) { m.Sizes = map[string]int64{"ib_0000000000003000.log": 1} })}},
+		{"LWG213", "n1", []maker{servingOnHosts(t)[0].with(setting(map[string]string{"wsrep_node_address": "10.0.0.9"}))}},
 		{"LWG093", "n1", []maker{n("n1").with(withCertificate(t, -1))}},
 		{"LWG021", "", []maker{n("n1").crashed(21).in(3, 0, 3), n("n1-copy").crashed(20).in(3, 0, 3)}},
 		{"LWG026", "n1", []maker{n("n1").crashed(10).in(3, 0, 3).with(beyond), n("n2").crashed(21).in(3, 1, 3)}},

@@ -53,7 +53,7 @@ func Names(c *analyze.Cluster, names []string) string {
 // bootstrap of a cluster. The server is told if there is one.
 func Start(c *analyze.Cluster, server string) string {
 	start := "a start"
-	if c.Units.Bootstrap {
+	if c.Units.Bootstrap && !c.ShowsNoCluster {
 		start = "a bootstrap"
 	}
 	if server != "" {

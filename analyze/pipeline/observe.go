@@ -11,6 +11,7 @@ import (
 	"github.com/lastwrite/lastwrite/analyze"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
+	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/secret"
 	"github.com/lastwrite/lastwrite/parse/logs/loghistory"
 )
@@ -111,7 +112,8 @@ func observeSource(src analyze.Source, family string, c analyze.Candidate, trace
 	}
 	o.FingerprintFile, o.Fingerprint = analyze.Fingerprint(src.FS(), c.Dir, traces.Distinctive)
 	if len(traces.Options) > 0 {
-		o.Settings = &nodestate.Settings{Options: secrets.RemoveFromOptions(traces.Options)}
+		o.Settings = &nodestate.Settings{Options: secrets.RemoveFromOptions(traces.Options), Files: secrets.RemoveFromOptions(traces.SetIn)}
+		o.Settings.Loose = lists.Where(traces.Loose, func(name string) bool { return secrets.Remove(name) == name })
 	}
 	return o
 }

@@ -272,6 +272,9 @@ func (r *run) judge(ctx context.Context) error {
 		weighNewerFormats(c)
 		noteUntestedReleases(c)
 		withoutUnread(c, unread)
+		if len(r.options.Earlier) == 0 { // the status of a confirmation is about the recovery
+			reportRestartFaults(c)
+		}
 		diagnoseStarts(c)
 		reportCorruption(c)
 		reportDifferentRows(c)

@@ -33,6 +33,8 @@ type Page struct {
 	Persists bool   // the server starts despite the error, which remains
 	IsFault  bool   // without a Cause: Title names why a start fails, and not only how
 
+	IsWrapper bool // an entrypoint prints the line, and the server's own error next to it says more
+
 	file     string   // without its extension
 	products []string // of the family that print these messages; empty for all
 	covers   []string // IDs of the operating system errors that this page explains better than their own pages, or "all"
@@ -158,6 +160,7 @@ func (p *Page) addParagraph(paragraph string) {
 		p.Cause, p.Probable = value, label != "Cause"
 	case label == "Kind":
 		p.IsFault = value == "fault"
+		p.IsWrapper = value == "wrapper"
 		p.Normal = value == "normal"
 	case label == "Persists":
 		p.Persists = true

@@ -9,6 +9,7 @@ import (
 
 	"github.com/lastwrite/lastwrite/kit/prose"
 	"github.com/lastwrite/lastwrite/kit/wallclock"
+	"github.com/lastwrite/lastwrite/parse/mysql/optionfile"
 )
 
 // Facts are read on a server's host, and stored in bundles. A nil field is unknown.
@@ -37,6 +38,7 @@ type Facts struct {
 	BootstrapFlags []BootstrapFlag `json:"bootstrap_flags,omitempty"`
 	Children       []string        `json:"children,omitempty"` // names of the programs that the server runs before its unit is active
 	Programs       []Program       `json:"programs,omitempty"`
+	OptionCheck    *OptionCheck    `json:"option_check,omitempty"`
 
 	Unknown []string `json:"unknown,omitempty"` // each fact that could not be read, with the reason
 }
@@ -89,6 +91,8 @@ type Manager struct {
 	// RunsRecoveryScript says that the unit passes the output of galera_recovery to the server. That can be empty, so no plan relies on it.
 	RunsRecoveryScript bool `json:"recovers_position,omitempty"`
 
+	IsDisabled bool `json:"is_disabled,omitempty"` // a boot does not start the unit
+
 	FailedCommand *Command `json:"failed_command,omitempty"`
 	FailedUnits   []string `json:"failed_units,omitempty"` // among those that it requires
 }
@@ -98,6 +102,24 @@ type Command struct {
 	Setting string `json:"setting" redact:"keep"` // such as ExecStartPre
 	Program string `json:"program"`
 	Status  int    `json:"status"`
+}
+
+// An OptionCheck has the names of the options with which the next start fails, according to the server's own program and its host.
+type OptionCheck struct {
+	Unknown      []string `json:"unknown,omitempty"`
+	Invalid      []string `json:"invalid,omitempty"`       // their values
+	MissingFiles []string `json:"missing_files,omitempty"` // the paths that they name
+}
+
+// KeepingWrongOptions returns redact, except for the misspelled and the removed names of options.
+// The analysis rests on them, and they tell nothing about a site.
+func KeepingWrongOptions(redact func(string) string) func(string) string {
+	return func(text string) string {
+		if optionfile.IsWrongName(text) {
+			return text
+		}
+		return redact(text)
+	}
 }
 
 // A Program is a helper that a state transfer may need.
@@ -240,6 +262,8 @@ type KernelEvent struct {
 // Settings are the effective options of a server. A value that may be a secret is "".
 type Settings struct {
 	Options map[string]string `json:"options"`
+	Files   map[string]string `json:"files,omitempty"` // in which each option is set, below the node's directory
+	Loose   []string          `json:"loose,omitempty"` // the options that a server ignores if it does not know them
 }
 
 // A Change is the last modification of an option file or a drop-in of the unit, or an installation of a package that the server needs.

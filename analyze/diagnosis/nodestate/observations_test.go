@@ -46,8 +46,8 @@ func TestErrorOfAnyProgramOfTheDonorInAnyTimeZone(t *testing.T) {
 
 func TestQuotedDifferencesAndRecentChangesComeFirst(t *testing.T) {
 	peer := servingPeer()
-	peer.Settings = &Settings{map[string]string{"port": "3306"}}
-	own := &Settings{map[string]string{"port": "3306", "a_limit": "", "b_limit": "", "basedir": "/opt", "tmpdir": "/capacitor"}}
+	peer.Settings = &Settings{Options: map[string]string{"port": "3306"}}
+	own := &Settings{Options: map[string]string{"port": "3306", "a_limit": "", "b_limit": "", "basedir": "/opt", "tmpdir": "/capacitor"}}
 	changes := []Change{{Time: epoch.Add(-time.Hour), Name: "old.cnf"}, {Time: epoch.Add(time.Second), Name: "galera-4", To: "26.4.9"}}
 	failed := "mariadbd[7]: [ERROR] The flux in /capacitor is empty"
 	s := assessNextTo(peer, Evidence{Log: journal(goodRun, begin, failed, aborting), Settings: own, Facts: &Facts{Changes: changes}})
@@ -87,9 +87,9 @@ func TestErrorInTheLogOfTheDonorsBackupComesFirst(t *testing.T) {
 
 func TestDifferencesOfProviderOptionsAndPrograms(t *testing.T) {
 	peer := servingPeer()
-	peer.Settings = &Settings{map[string]string{"wsrep_on": "ON", providerOptions: "gcache.size=8M;ist.recv_addr=db1;socket.ssl_key"}}
+	peer.Settings = &Settings{Options: map[string]string{"wsrep_on": "ON", providerOptions: "gcache.size=8M;ist.recv_addr=db1;socket.ssl_key"}}
 	peer.Facts.Programs = []Program{{Name: "socat"}, {Name: "pv", Missing: true}}
-	own := &Settings{map[string]string{"wsrep_on": "1", providerOptions: "ist.recv_addr=db3; gcache.size = 8T"}}
+	own := &Settings{Options: map[string]string{"wsrep_on": "1", providerOptions: "ist.recv_addr=db3; gcache.size = 8T"}}
 	facts := &Facts{Programs: []Program{{"socat", true}, {"pv", true}}}
 	want := []string{"socat is not installed (theirs: installed)", "gcache.size is 8T (theirs: 8M)", "socket.ssl_key is not set (theirs: set)"}
 	assert.Equal(t, want, assessNextTo(peer, Evidence{Log: journal(badRun), Settings: own, Facts: facts}).Differences)

@@ -125,8 +125,8 @@ func TestStateAndCause(t *testing.T) {
 
 func TestUnknownCauseShowsWhatIsNew(t *testing.T) {
 	peer := servingPeer()
-	peer.Settings = &Settings{map[string]string{"port": "3306", "server_id": "1", "tmpdir": "/tmp"}}
-	own := &Settings{map[string]string{"port": "3306", "server_id": "3", "tmpdir": "/scratch"}}
+	peer.Settings = &Settings{Options: map[string]string{"port": "3306", "server_id": "1", "tmpdir": "/tmp"}}
+	own := &Settings{Options: map[string]string{"port": "3306", "server_id": "3", "tmpdir": "/scratch"}}
 	upgraded := strings.ReplaceAll(badRun, "11.8.9", "12.3.1")
 	s := assessNextTo(peer, Evidence{Log: journal(goodRun, upgraded, upgraded), Settings: own})
 	assert.Equal(t, 2, s.FailedStarts)

@@ -42,8 +42,8 @@ func clutter(e, peer *Evidence) {
 	e.Facts.Storage = cmp.Or(e.Facts.Storage, &Storage{})
 	e.Facts.Storage.MissingMount = "/var/lib"
 	e.Facts.Changes = []Change{{Time: epoch.Add(time.Second), Name: "/etc/mysql/conf.d/tuning.cnf"}}
-	e.Settings = &Settings{map[string]string{"port": "3306", "back_log": "90", "connect_timeout": "9", "long_query_time": "3"}}
-	peer.Settings = &Settings{map[string]string{"port": "3306"}}
+	e.Settings = &Settings{Options: map[string]string{"port": "3306", "back_log": "90", "connect_timeout": "9", "long_query_time": "3"}}
+	peer.Settings = &Settings{Options: map[string]string{"port": "3306"}}
 }
 
 type shownAnswer struct {

@@ -43,6 +43,9 @@ func (a *Attempt) endingCause(clues []clue) (found *clue, probable bool) {
 		page.Title, page.Cause, page.Fix = "The start ended when "+page.Cause, "", ""
 		page.Next = "Find the cause in the unit's journal, and remove it."
 	}
+	if line.milestone == unitCommandFailed {
+		a.addErrorOfCommand(page, line)
+	}
 	return &clue{Quote: Quote{Text: line.Text, File: line.File, Offset: line.Offset, Time: line.Time, Answer: page}}, false
 }
 

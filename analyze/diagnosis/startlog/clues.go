@@ -125,7 +125,7 @@ func (a *Attempt) diagnose(cache *catalogue.Cache, routine map[string]bool) {
 		a.Unusual = unusualLines(all)
 	}
 	a.findNewErrors(routine)
-	found, probable := a.endingCause(explained)
+	found, probable := a.endingCause(withoutWrappers(explained))
 	if found == nil {
 		return
 	}

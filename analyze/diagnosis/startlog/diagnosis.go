@@ -47,6 +47,7 @@ func (l *Log) Diagnose() *Diagnosis {
 	default:
 		d.Quote, d.Line = &Quote{Text: Redact(e.Text), Time: e.Time, Answer: e.Answer}, e.Line
 	}
+	l.unwrap(d)
 	d.Family = cmp.Or(d.Family, familyOfPage(d.Quote.Text, d.Quote.Answer))
 	return d
 }

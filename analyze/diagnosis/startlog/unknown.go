@@ -43,18 +43,11 @@ func (l *Log) QuoteLastError() *Diagnosis {
 	number := l.Lines - int64(bytes.Count(bytes.TrimSuffix(l.tail, []byte("\n")), []byte("\n")))
 	for line := range bytes.Lines(l.tail) {
 		line = bytes.TrimRight(line[:min(len(line), maxEvent)], "\r\n")
-		switch {
-		case milestoneOf(line).supersedesErrors():
+		hasKnownError := d.Quote != nil && !d.Quote.Answer.Unknown
+		if milestoneOf(line).supersedesErrors() {
 			d.Quote = nil
-		case levelOf(lines.Look(line)) == Error && programLine.Match(line) && !isListing(line) && !isNormalLine(string(line)):
-			page := unknownError(d.Family)
-			if found := catalogue.FindWhole(string(line)); len(found) > 0 && !found[0].Unknown {
-				page = found[0]
-			}
-			hasKnownError := d.Quote != nil && !d.Quote.Answer.Unknown
-			if !page.Unknown || !hasKnownError && statesError(line, page) {
-				d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: page}}.redacted(), number
-			}
+		} else if page := pageOfError(line, d.Family); page != nil && (!page.Unknown || !hasKnownError) {
+			d.Quote, d.Line = clue{Quote: Quote{Text: string(line), Answer: page}}.redacted(), number
 		}
 		number++
 	}
@@ -63,6 +56,21 @@ func (l *Log) QuoteLastError() *Diagnosis {
 		l.addRemark(d)
 	}
 	return d
+}
+
+// pageOfError returns the page of a line that reports an error, known or not, and nil for any other line.
+func pageOfError(line []byte, family string) *catalogue.Page {
+	if levelOf(lines.Look(line)) != Error || !programLine.Match(line) || isListing(line) || isNormalLine(string(line)) {
+		return nil
+	}
+
+	if found := catalogue.FindWhole(string(line)); len(found) > 0 && !found[0].Unknown {
+		return found[0]
+	}
+	if page := unknownError(family); statesError(line, page) {
+		return page
+	}
+	return nil
 }
 
 // isNormalLine reports whether healthy servers print a line, although it reads like an error.

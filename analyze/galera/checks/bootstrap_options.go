@@ -27,6 +27,7 @@ func checkBootstrapOptions(g *state.Comparison, m *state.Model) (found check.Pro
 		}
 		found = append(found, check.New("LWG044", m.Name(), m.At(at, quote), "%s", text).
 			With(state.AlwaysBootstraps|check.OutsideData).FixedBy(fix...).
+			EndangersRestart("List all nodes in wsrep_cluster_address, and remove every bootstrap option from the option files and the service.").
 			Requires("%s bootstraps a new cluster at every start (LWG044). Before the first step, list all nodes in its wsrep_cluster_address and remove "+
 				"the bootstrap option.", m.Name()))
 	}

@@ -25,6 +25,7 @@ func checkCertificate(g *state.Comparison, m *state.Model) check.Problems {
 	}
 	p.Remedy = "Renew the TLS certificate for replication, and its CA if that has expired too."
 	p.Remedy += prose.If(slices.ContainsFunc(g.Nodes, (*state.Model).IsUp), analyze.ReloadCertificates)
+	p.RestartFix = p.Remedy
 	p.OnlyBlocksStart, p.BlocksJoiners = true, true
 	p.Lead = "The TLS certificate for replication expired on " + day + "."
 	return check.Problems{p}
@@ -38,7 +39,7 @@ func logsShowExpiry(g *state.Comparison) bool {
 	})
 }
 
-// lastActivity returns the latest time that a log or a state file shows. The analysis does not use the clock.
+// lastActivity returns the latest time that a log, a state file or a host shows. The analysis does not use the clock.
 func lastActivity(g *state.Comparison) (latest time.Time) {
 	for _, m := range g.Nodes {
 		if last := m.Node.Observed.Last; last != nil && last.End.After(latest) {
@@ -46,6 +47,9 @@ func lastActivity(g *state.Comparison) (latest time.Time) {
 		}
 		if m.StateModified.After(latest) {
 			latest = m.StateModified
+		}
+		if read := m.Node.Observed.Facts.ReadAt(); read.After(latest) { // a server can run for months without a line
+			latest = read
 		}
 	}
 	return latest

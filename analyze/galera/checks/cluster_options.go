@@ -3,6 +3,7 @@ package checks
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
@@ -44,6 +45,7 @@ func checkClusterName(g *state.Comparison, m *state.Model) check.Problems {
 	p := check.New("LWG091", m.Name(), m.At(own.At, own.V), "%s Nodes with different names refuse each other's connections.", cause).
 		With(check.OutsideData).
 		FixedBy(fix...).
+		EndangersRestart("Set wsrep_cluster_name to "+name+" in the option file.").
 		Warns("Set wsrep_cluster_name of %s to %s before it starts.", m.Name(), name)
 	p.Lead = cause
 	return check.Problems{p}
@@ -70,7 +72,38 @@ func checkWsrepOn(g *state.Comparison, m *state.Model) check.Problems {
 	cause := fmt.Sprintf("Replication is off on %s: its option file has no wsrep_on=ON.", m.Name())
 	p := check.New("LWG092", m.Name(), m.At(s.ClusterAddress.At, "wsrep_cluster_address"), "%s It would run standalone, serve stale data and "+
 		"accept writes.", cause).
-		With(check.OutsideData).FixedBy(fix...).Warns("Add wsrep_on=ON to the option file of %s before it starts.", m.Name())
+		With(check.OutsideData).FixedBy(fix...).EndangersRestart(writeWsrepOn).Warns("Add wsrep_on=ON to the option file of %s before it starts.", m.Name())
 	p.Lead = cause
+	return check.Problems{p}
+}
+
+// installOptions is the fix for a member that has lost the options of its cluster.
+const installOptions = "Install the Galera options of another member, with this node's own name and address."
+
+// checkGaleraOptions reports a member whose option files lack what those of its peers have, as after a new installation.
+// The peers show that no manager passes these options.
+func checkGaleraOptions(g *state.Comparison, m *state.Model) check.Problems {
+	lacks := func(o *state.Model, name string) bool {
+		value, isSet := o.Node.Observed.Settings.Options[name]
+		return !isSet || strings.EqualFold(value, "none")
+	}
+	isOnHost := func(o *state.Model) bool {
+		return o.Node.Observed.Settings != nil && o.Node.Observed.Start == nil && o.UnitState() != ""
+	}
+	peers := lists.Where(g.Nodes, func(o *state.Model) bool { return o != m && isOnHost(o) })
+	if !isOnHost(m) {
+		return nil
+	}
+
+	missing := lists.Where([]string{"wsrep_provider", "wsrep_cluster_address"}, func(name string) bool {
+		return lacks(m, name) && slices.ContainsFunc(peers, func(o *state.Model) bool { return !lacks(o, name) })
+	})
+	if len(missing) == 0 {
+		return nil
+	}
+
+	cause := fmt.Sprintf("The options of %s have no %s, so it starts without Galera.", m.Name(), strings.Join(missing, " or "))
+	p := check.New("LWG092", m.Name(), m.At(placeOf(m, missing[0]), "not set"), "%s", cause).With(check.OutsideData).EndangersRestart(installOptions)
+	p.Lead, p.Remedy = cause, installOptions
 	return check.Problems{p}
 }

@@ -30,7 +30,8 @@ const removeOption = "remove it from the option file before any start"
 // checkOptionFiles reports option files that the server refuses or ignores.
 func checkOptionFiles(_ *state.Comparison, m *state.Model) (found check.Problems) {
 	if d := m.Layout.Refused; d != nil {
-		found = append(found, optionProblem(m, d.Span, d.Got, recovery.ExplainDefaults(d.File, d.Got, recovery.BadDefaults)).FixedBy(corrected(m)...))
+		found = append(found, optionProblem(m, d.Span, d.Got, recovery.ExplainDefaults(d.File, d.Got, recovery.BadDefaults)).FixedBy(corrected(m)...).
+			EndangersRestart("Correct the option file "+path.Base(d.File)+"."))
 	}
 	for _, d := range m.Layout.Damage {
 		if path.Base(d.File) == serverstart.PersistedFile {
@@ -56,7 +57,7 @@ func checkOptionFiles(_ *state.Comparison, m *state.Model) (found check.Problems
 // its own position.
 func checkRecoveryOptions(_ *state.Comparison, m *state.Model) (found check.Problems) {
 	add := func(at parse.Span, quote, text string, fix []recovery.Action) {
-		found = append(found, optionProblem(m, at, quote, text).FixedBy(fix...).
+		found = append(found, optionProblem(m, at, quote, text).FixedBy(fix...).EndangersRestart("Remove "+quote+" from the option file.").
 			Requires("The option file of %s has settings that interfere with the recovery (LWG045). Remove them before the first step.", m.Name()))
 	}
 	s := m.Layout.Server
@@ -79,6 +80,7 @@ func checkRecoveryOptions(_ *state.Comparison, m *state.Model) (found check.Prob
 	if m.SwitchedOff() {
 		add(s.WsrepOn.At, "wsrep_on = OFF", "wsrep_on is off: the server would run standalone, and its writes would not be replicated.",
 			setOption(m, s.WsrepOn.At, "wsrep_on = ON", "set wsrep_on = ON so that writes are replicated"))
+		found[len(found)-1].RestartFix = writeWsrepOn
 	}
 	return found
 }
@@ -101,7 +103,8 @@ func checkDisabledEngines(_ *state.Comparison, m *state.Model) (found check.Prob
 			if path.Ext(file) == plugin.extension && !m.IsUnused(file) {
 				text := fmt.Sprintf("The options switch off the plugin %s, so the server cannot open tables such as %s.", plugin.name, file)
 				fix := setOption(m, plugin.option.At, plugin.name+" = ON", "set "+plugin.name+" = ON, because tables need that plugin")
-				problem := optionProblem(m, plugin.option.At, plugin.name+" = OFF", text).FixedBy(fix...)
+				problem := optionProblem(m, plugin.option.At, plugin.name+" = OFF", text).FixedBy(fix...).
+					EndangersRestart("Switch the plugin " + plugin.name + " on in the option file.")
 
 				// The server aborts without its default engine (MariaDB sql/mysqld.cc init_default_storage_engine_impl).
 				if plugin.name == "innodb" && (!s.Engine.Set || strings.EqualFold(s.Engine.V, "innodb")) {

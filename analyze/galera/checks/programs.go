@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/startlog"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/analyze/galera/state"
 	"github.com/lastwrite/lastwrite/analyze/internal/check"
@@ -52,7 +53,38 @@ func checkGaleraPackage(_ *state.Comparison, m *state.Model) check.Problems {
 		prose.Join(missing), prose.Verb(len(missing), "is", "are")).With(check.OutsideData)
 	p.Remedy = "Install the package mariadb-server-galera (RPM: MariaDB-server-galera)."
 	p.OnlyBlocksStart, p.BlocksJoiners = true, true
-	return check.Problems{p}
+	return check.Problems{p.EndangersRestart(p.Remedy)}
+}
+
+// checkTransferPrograms reports what the SST script runs and does not find. The joiner starts that script also for an IST
+// (MariaDB/server scripts/wsrep_sst_rsync.sh and wsrep_sst_mariabackup.sh).
+func checkTransferPrograms(g *state.Comparison, m *state.Model) check.Problems {
+	i := installationOf(m)
+	var missing []string
+	switch i.sstScript() {
+	case "wsrep_sst_rsync":
+		missing = lists.Where([]string{"rsync"}, i.isMissing)
+	case "wsrep_sst_mariabackup":
+		if i.isMissing("mariadb-backup") && i.isMissing("mariabackup") {
+			missing = append(missing, "mariadb-backup")
+		}
+		if _, hasOtherFormat := i.options["sst.transferfmt"]; !hasOtherFormat && i.isMissing("socat") {
+			missing = append(missing, "socat")
+		}
+	}
+
+	// After a failed transfer, the log names the program.
+	hasFailed := slices.ContainsFunc(m.Node.Observed.History.FailedStarts(), func(a *startlog.Attempt) bool { return a.Reached >= startlog.Joined })
+	if len(missing) == 0 || len(g.Nodes) == 1 || hasFailed {
+		return nil
+	}
+
+	p := check.New("LWG211", m.Name(), m.Whole("/usr/bin/"+missing[0], "no such file"),
+		"%s %s not installed, so every state transfer to or from this node fails.", prose.Join(missing), prose.Verb(len(missing), "is", "are")).
+		With(check.OutsideData)
+	p.Remedy = "Install " + prose.Join(missing) + "."
+	p.OnlyBlocksStart, p.BlocksJoiners = true, true
+	return check.Problems{p.EndangersRestart(p.Remedy)}
 }
 
 // checkStunnel reports a certificate for which the rsync script wants stunnel (MariaDB/server scripts/wsrep_sst_rsync.sh, SSLMODE).

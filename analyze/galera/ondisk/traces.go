@@ -29,6 +29,17 @@ func (r *Reading) Traces() analyze.Traces {
 	options := m.Layout.resolveStart(m.FS)
 	t.OptionFiles = lists.Map(options.Files, func(f optionfile.File) string { return f.Name })
 	t.OptionFiles = append(t.OptionFiles, options.Command.Sources...)
+
+	t.SetIn = map[string]string{}
+	for _, s := range options.ServerSettings() {
+		if _, isKept := t.Options[s.Name]; !isKept {
+			continue
+		}
+		t.SetIn[s.Name] = s.File
+		if s.IsLoose {
+			t.Loose = append(t.Loose, s.Name)
+		}
+	}
 	return t
 }
 
@@ -40,7 +51,7 @@ func (m *Reader) effectiveOptions() map[string]string {
 	}
 	options := map[string]string{}
 	for _, s := range files.ServerSettings() {
-		if s.HasValue || strings.Contains(s.Name, "_") { // a word alone may be the second line of a password
+		if s.HasOpenName() {
 			options[s.Name] = s.Value
 		}
 		if s.Name == "wsrep_provider_options" && s.Redacted {

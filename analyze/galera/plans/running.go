@@ -20,7 +20,9 @@ import (
 )
 
 // survivorPlans are the plans for a cluster with running servers.
-func survivorPlans(g *state.Group) []plan.Draft { return withNewUUID(g, plansWithoutStop(g)) }
+func survivorPlans(g *state.Group) []plan.Draft {
+	return append(withNewUUID(g, plansWithoutStop(g)), rebuildDrafts(g)...)
+}
 
 // plansWithoutStop leave the running servers alone: a clean shutdown deletes gvwstate.dat, and the members could no longer restore their view.
 func plansWithoutStop(g *state.Group) []plan.Draft {
@@ -175,7 +177,7 @@ func draftJoinSurvivors(g *state.Group, force bool) plan.Draft {
 			return a.discarded("LWG009")
 		}
 		if a.IsUp() && !slices.Contains(g.Up, a.Model) { // the other side may write until it is stopped
-			return nodeAction{Model: a.Model, Join: state.Join{How: state.SST}, Reason: cmp.Or(a.Reason, "LWG015"), Unproven: true}
+			return nodeAction{Model: a.Model, Join: state.Join{How: state.SST}, Reason: cmp.Or(rebuildReason(g, a.Model), a.Reason, "LWG015"), Unproven: true}
 		}
 		a.Kept = a.Kept || slices.Contains(g.Up, a.Model)
 		if !force && !w.IsPrimary() && !needsPrimaryCheck(g, w) { // the quorum returns only if it keeps its identity

@@ -26,12 +26,17 @@ func (a nodeAction) neededSpace(donor *state.Model) uint64 {
 	if a.Idle {
 		return 0
 	}
-	isCreated := func(name string) bool { return state.IsTransferred(name) || state.WorkFile.MatchString(name) }
-	bytes := donor.SizeOf(isCreated) + spareBytes
+	bytes := sizeOfTransfer(donor)
 	if a.fate() != analyze.FateEmptied {
-		bytes -= a.SizeOf(isCreated)
+		bytes -= a.SizeOf(isCreatedByTransfer)
 	}
 	return uint64(max(bytes, spareBytes))
+}
+
+func sizeOfTransfer(donor *state.Model) int64 { return donor.SizeOf(isCreatedByTransfer) + spareBytes }
+
+func isCreatedByTransfer(name string) bool {
+	return state.IsTransferred(name) || state.WorkFile.MatchString(name)
 }
 
 // Storage returns the file system of the data directory, nil if its size was not seen.

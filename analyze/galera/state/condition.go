@@ -262,6 +262,8 @@ const (
 	DamagedTables
 	// RunningServer: the problem is seen in a running server, and not in its files.
 	RunningServer
+	// OtherTables: the node has other tables than the serving members.
+	OtherTables
 )
 
 func (m *Model) ObstaclesOf(kind ondisk.ObstacleKind) []ondisk.Obstacle {

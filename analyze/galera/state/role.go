@@ -1,12 +1,14 @@
 package state
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/lastwrite/lastwrite/analyze"
+	"github.com/lastwrite/lastwrite/analyze/diagnosis/nodestate"
 	"github.com/lastwrite/lastwrite/analyze/galera/ondisk"
 	"github.com/lastwrite/lastwrite/kit/lists"
 	"github.com/lastwrite/lastwrite/kit/prose"
@@ -62,6 +64,16 @@ func (m *Model) namesPeer(name string) bool {
 	}
 	return m.seen(func(p ondisk.Peer) bool { return p.Name == name || isListed(p.Address) }).Name != "" ||
 		slices.ContainsFunc(m.Layout.Server.ClusterAddress.V.Members, isListed)
+}
+
+// ListsHostOf reports whether the wsrep_cluster_address of the node has the name or an address of the host of another server.
+func (m *Model) ListsHostOf(other *Model) bool {
+	facts := cmp.Or(other.Node.Observed.Facts, &nodestate.Facts{})
+	return slices.ContainsFunc(m.Layout.Server.ClusterAddress.V.Members, func(member string) bool {
+		host, _, _ := strings.Cut(member, ":")
+		short, _, _ := strings.Cut(host, ".")
+		return slices.Contains(facts.Addresses, host) || host != "" && (host == facts.HostName || short == facts.HostName)
+	})
 }
 
 // MarkOtherProjects finds the servers that are in no project of a member, and that nothing ties to one: those that

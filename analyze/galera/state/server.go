@@ -12,8 +12,15 @@ import (
 // IsUp reports whether the server runs as a member, with or without a quorum.
 func (m *Model) IsUp() bool { return m.Node.Observed.IsUp() && !m.UUID.IsZero() && !m.ServesAlone() }
 
-// ServesAlone reports whether the server of a former member runs without replication.
-func (m *Model) ServesAlone() bool { return m.Node.Observed.ServesAlone() && !m.UUID.IsZero() }
+// ServesAlone reports whether the server of a former member runs without replication, on its old data or on a new installation.
+func (m *Model) ServesAlone() bool {
+	return m.Node.Observed.ServesAlone() && (!m.UUID.IsZero() || m.IsNamedByMember && m.Role() == RoleMember)
+}
+
+// IsNewInstallation reports whether the server of a member runs without replication on a directory that has neither a history nor tables.
+func (m *Model) IsNewInstallation() bool {
+	return m.ServesAlone() && m.UUID.IsZero() && !m.HasUserTables()
+}
 
 func (m *Model) IsPrimary() bool { return m.IsUp() && m.Node.Observed.State() == analyze.StateServing }
 

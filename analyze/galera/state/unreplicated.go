@@ -94,7 +94,8 @@ func (g *Comparison) MayDiverge(m *Model) bool {
 	peers := lists.Where(g.Usable(), func(o *Model) bool { return o != m })
 	agreesWithAll := len(peers) > 0 && !slices.ContainsFunc(peers, func(o *Model) bool { return !g.HasNoOwnRows(m, o) })
 	hasOpenVote := (m.MayBeVotedOut() || len(m.Rejected) > 0) && !agreesWithAll
-	return hasOpenVote || g.WroteAlone(m) || m.ServesAlone() || g.HasOtherRows(m)
+	hasOwnChanges := hasOpenVote || m.Problems.Has(OtherTables)
+	return hasOwnChanges || g.WroteAlone(m) || m.ServesAlone() || g.HasOtherRows(m)
 }
 
 // HasNoOwnRows reports whether a comparison of all tables has shown that m has the data of base, apart from missed write sets.

@@ -84,6 +84,12 @@ func (p Problem) FixedBy(actions ...recovery.Action) Problem {
 	return p.With(NeedsFix)
 }
 
+// EndangersRestart declares that the fault would stop the next start, or let rows diverge after it. fix is an imperative sentence.
+func (p Problem) EndangersRestart(fix string) Problem {
+	p.RestartFix = fix
+	return p
+}
+
 // Titled declares what the fix does, for the title of a plan.
 func (p Problem) Titled(title string) Problem {
 	p.FixTitle = title

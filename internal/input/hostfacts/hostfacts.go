@@ -88,6 +88,7 @@ func (m Machine) Read(ctx context.Context, s Server) (facts *nodestate.Facts, jo
 	r.readHolds()
 	r.readUnitFailures(rest)
 	r.readPrograms()
+	r.checkOptions(rest)
 	r.readBootstrapFlags()
 	r.readChanges(rest)
 	r.readContainerHolds()

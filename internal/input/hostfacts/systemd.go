@@ -43,7 +43,7 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 	if len(r.units) == 0 {
 		return 0
 	}
-	properties := "--property=Id,LoadState,ActiveState,SubState,Result,NRestarts,MainPID,ExecStart,ExecStartPre," + strings.Join(unitSettings, ",")
+	properties := "--property=Id,LoadState,ActiveState,SubState,Result,NRestarts,MainPID,ExecStart,ExecStartPre,UnitFileState," + strings.Join(unitSettings, ",")
 	out, err := r.showUnits(ctx, properties)
 	if r.failed("state of the unit", err) {
 		return 0
@@ -66,7 +66,8 @@ func (r *reader) readUnit(ctx context.Context) (mainPID int) {
 		Kind: nodestate.Systemd, Name: unit["Id"], State: unit["ActiveState"], SubState: strings.TrimSuffix(unit["SubState"], "-queued"),
 		Result: unit["Result"], Settings: map[string]string{}, RunsRecoveryScript: runsScript,
 	}
-	m.Restarts, _ = strconv.Atoi(unit["NRestarts"]) // old releases do not count them
+	m.IsDisabled = unit["UnitFileState"] == "disabled" && r.protocol == galeraSQL // other servers are started by their sockets
+	m.Restarts, _ = strconv.Atoi(unit["NRestarts"])                               // old releases do not count them
 	for _, name := range unitSettings {
 		if unit[name] != "" {
 			m.Settings[name] = unit[name]

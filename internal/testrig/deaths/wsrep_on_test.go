@@ -33,7 +33,7 @@ func TestUnrecognizedWsrepOn(t *testing.T) {
 			d := newSiteWithWsrepOn(t, option)
 			defer d.logJournalsOnFailure()
 			uuid := d.run("on", "node1", showUUID)
-			assert.Contains(d, d.collectAndRead("before", "", 0), "LWG208")
+			assert.Contains(d, d.collectAndRead("before", "", 1), "LWG208")
 
 			d.Log("a bootstrap")
 			d.dieUnderLoad(0)
@@ -43,6 +43,7 @@ func TestUnrecognizedWsrepOn(t *testing.T) {
 			d.assertAllWrites()
 
 			d.Log("a joint start of nodes that are far apart")
+			d.everywhere(recovery.Line("sed -i %s "+clusterOptions, "s/^wsrep_on=ON$/"+option+"/")) // the first plan has corrected it
 			d.dieWithOneDurableNode()
 			d.plan("")
 			d.enter("lastwrite analyze incident")

@@ -232,7 +232,8 @@ func (r *reader) option(file, group string, start int64, text []byte) {
 		return
 	}
 	s.Field = group + "." + s.Name
-	s.IsVariant = s.Name != strings.ReplaceAll(string(key), "-", "_")
+	written := strings.ReplaceAll(string(key), "-", "_")
+	s.IsVariant, s.IsLoose = s.Name != written, strings.HasPrefix(written, "loose_")
 	if hasValue {
 		s.set(unquote(trimLeft(value)))
 	}

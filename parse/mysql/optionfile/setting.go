@@ -13,6 +13,7 @@ type Setting struct {
 	Group      string // as written, without brackets
 	Name       string // with "_" for "-", without "loose_"
 	IsVariant  bool   // the file has the name with "loose_", or with capitals
+	IsLoose    bool   // it has that prefix
 	HasValue   bool   // there is a "="
 	Value      string // without quotes and escapes; "" if Redacted
 	Redacted   bool   // the value was not kept: it is a secret, or of an option that may hold one
@@ -22,6 +23,9 @@ type Setting struct {
 	// of the second only what is before the "?".
 	Options []ProviderOption
 }
+
+// HasOpenName reports whether the name may be stored. A word alone may be the second line of a password.
+func (s Setting) HasOpenName() bool { return s.HasValue || strings.Contains(s.Name, "_") }
 
 // Settings are settings in the order in which a server meets them.
 type Settings []Setting
