@@ -50,6 +50,9 @@ func (r *reader) checkOptions(ctx context.Context) {
 	// With --help, the server opens no log, no engine and no provider. It only creates a test file in its data directory, and reads
 	// mysql.plugin there (traced with MariaDB 10.11). So it gets a directory in which nothing can be created, and the plugins by name.
 	argv := []string{"sh", "-c", `exec "$@" 2>&1 >/dev/null`, "sh", "/" + program, "--help", "--verbose", "--datadir=/proc"}
+
+	// The options can put the index of the binary log and Aria's control file elsewhere, where the running server has them open.
+	argv = append(argv, "--skip-log-bin", "--skip-grant-tables", "--aria-log-dir-path=/proc")
 	if user := r.facts.Manager.Settings["User"]; user != "" { // root is not to load the libraries
 		argv = append(argv, "--user="+user)
 	}
