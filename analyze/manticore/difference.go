@@ -238,25 +238,28 @@ func compareTable(g *state.Group, a, b *state.Member, name string) analyze.Secti
 	s.OnlyA, s.OnlyB = logged(a.Host, name, g.Alone(a, b, name), x.Whole), logged(b.Host, name, g.Alone(b, a, name), y.Whole)
 	sameTIDs := x.Whole == y.Whole && x.Start == y.Start
 	s.Identical = alike && !logs.Rows && s.Different == 0 && sameTIDs
-	if doubt := importDoubt(a, b, name); doubt != "" && !logs.Rows {
+	if doubt := uncountedDifference(a, b, name); doubt != "" && !logs.Rows {
 		s.Identical, s.Reason = false, s.Reason+doubt
 	}
 	return s
 }
 
-// importDoubt returns a clause about what the TIDs of a table do not count, "" if they count all that differs.
-func importDoubt(a, b *state.Member, name string) string {
-	const doubt = ", but a bulk import or an ALTER CLUSTER may have reached only one of them"
-	switch x, y := a.IntactDocuments(name), b.IntactDocuments(name); {
-	case !state.MayDifferByFiles(a, b, name):
-		return ""
-	case x == nil || y == nil:
-		return doubt
-	case *x == 0 && *y == 0:
-		return ""
-	default:
-		return fmt.Sprintf("%s: %s has %s, and %s has %s", doubt, a.NodeName(), prose.Count(*x, "document"), b.NodeName(), prose.Number(*y))
+// uncountedDifference returns a clause about what the TIDs of a table do not count, "" if they count all that differs.
+func uncountedDifference(a, b *state.Member, name string) string {
+	x, y := a.IntactDocuments(name), b.IntactDocuments(name)
+	areCounted, counts := x != nil && y != nil, ""
+	if areCounted {
+		counts = fmt.Sprintf("%s has %s, and %s has %s", a.NodeName(), prose.Count(*x, "document"), b.NodeName(), prose.Number(*y))
 	}
+
+	switch {
+	case areCounted && *x == 0 && *y == 0:
+	case state.MayDifferByFiles(a, b, name):
+		return ", but a bulk import or an ALTER CLUSTER may have reached only one of them" + prose.If(areCounted, ": %s", counts)
+	case areCounted && *x != *y && a.Host.Held(name) == b.Host.Held(name): // as after a TRUNCATE
+		return ", but " + counts
+	}
+	return ""
 }
 
 // tableHistory says whether a fork of the cluster affects a table whose binlogs do not show one.

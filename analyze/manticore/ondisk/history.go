@@ -117,9 +117,10 @@ func (p *Part) HasOutlasted(o *Part) bool {
 	offset := p.Host.UtcOffset() - o.Host.UtcOffset()
 	if other.wasShutDown() {
 		end := other.LastTime().Add(offset)
-		// Without pc.bootstrap, a node is Primary alone only after all others have left. Its log need not have a later line.
-		wasLeftAlone := p.View != nil && len(p.View.Members) == 1 && !p.View.Bootstrap && !o.LedAlone()
-		return own != nil && own.Start().Before(end) && (own.LastTime().After(end) || wasLeftAlone)
+
+		// The log of p need not have a later line. But a shutdown deletes gvwstate.dat, so o is none of the nodes that have its view.
+		hasSeenItLeave := p.isViewAccountedFor && !p.View.Bootstrap && o.View == nil && !o.LedAlone()
+		return own != nil && own.Start().Before(end) && (own.LastTime().After(end) || hasSeenItLeave)
 	}
 
 	// The log of a crashed server does not show when it ended, but gvwstate.dat has its last Primary Component.

@@ -101,14 +101,17 @@ func (h *Host) Held(name string) int64 {
 }
 
 // Truncated reports whether the table looks as TRUNCATE leaves it: transactions
-// were counted, and neither documents nor a RAM chunk nor disk chunks are there.
+// were counted, and neither documents nor disk chunks are there.
 // A percolate table always looks so, because its queries are in its .meta.
 func (t *Table) Truncated() bool {
 	if t.Meta == nil || !t.Known || t.Meta.Percolate {
 		return false
 	}
 	counted := t.Meta.TID > 0 && t.Meta.TID == t.Whole
-	return counted && t.Meta.Documents == 0 && t.RAM < 0 && len(t.Meta.Chunks) == 0
+
+	// A later start saves an empty RAM chunk. Only TRUNCATE resets the count of indexed bytes.
+	isRAMEmpty := t.RAM < 0 || t.Meta.Bytes == 0
+	return counted && t.Meta.Documents == 0 && isRAMEmpty && len(t.Meta.Chunks) == 0
 }
 
 // Build resolves the paths of the configuration.

@@ -51,6 +51,7 @@ func FindTransfers(hosts []*Host) {
 	all := analyze.Gather(hosts, func(h *Host) []*Part { return h.Parts })
 	for _, p := range all {
 		p.Arrival = p.findArrival(all)
+		p.isViewAccountedFor = p.View != nil && len(lists.Where(all, func(o *Part) bool { return o == p || SameView(p, o) })) == len(p.View.Members)
 	}
 	markSupersededLogs(all)
 

@@ -27,6 +27,8 @@ type Part struct {
 
 	IsLeftBehind bool     // see hasLostViewToNewHistory
 	Arrival      *arrival // nil unless a logged start has begun its history
+
+	isViewAccountedFor bool // each member of View is a given node with that view
 }
 
 // HistoryUUID is the history that the part belongs to, "" if no file tells.

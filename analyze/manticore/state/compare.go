@@ -106,8 +106,7 @@ func (c *comparison) compare(a, b *Member) relation {
 		case okA && okB && ta != tb:
 			note(cmp.Compare(ta, tb), "table %s at TID %s versus %s", name, prose.Number(ta), prose.Number(tb))
 		case okA && okB:
-			filled := func(t *ondisk.Table) bool { return t.Meta.Documents > 0 || t.Fresh }
-			if x, y := a.Host.Tables[name], b.Host.Tables[name]; x.Truncated() && filled(y) || y.Truncated() && filled(x) {
+			if a.Host.Tables[name].Truncated() && b.mayHaveDocuments(name) || b.Host.Tables[name].Truncated() && a.mayHaveDocuments(name) {
 				r.Truncate = name
 			}
 		case a.Host.Tables[name] == nil != (b.Host.Tables[name] == nil):
@@ -146,6 +145,14 @@ func (c *comparison) compare(a, b *Member) relation {
 	return r
 }
 
+func (m *Member) mayHaveDocuments(name string) bool {
+	if count := m.IntactDocuments(name); count != nil && *count == 0 {
+		return false
+	}
+	t := m.Host.Tables[name]
+	return t.Meta.Documents > 0 || t.Fresh
+}
+
 // seqnoOrder orders by positions that are exact. With cleanOnly those of
 // shared memory, which can be ahead of the tables, do not count.
 func seqnoOrder(a, b *Member, cleanOnly bool) (int, bool) {
@@ -155,14 +162,15 @@ func seqnoOrder(a, b *Member, cleanOnly bool) (int, bool) {
 }
 
 // truncateOrder orders two members of which one has emptied a table: TRUNCATE
-// is a write set, so the one that received more is the later one if it is
-// also the empty one.
+// is a write set, so the one that stayed longer or received more is the later one
+// if it is also the empty one.
 func truncateOrder(a, b *Member, name string) (int, bool) {
-	if a.Cache == nil || b.Cache == nil || a.Cache.LastOwn() == b.Cache.LastOwn() {
-		return 0, false
+	o := rank.Int(a.HasOutlasted(b.Part)) - rank.Int(b.HasOutlasted(a.Part))
+	if o == 0 && a.Cache != nil && b.Cache != nil {
+		o = cmp.Compare(a.Cache.LastOwn(), b.Cache.LastOwn())
 	}
-	o := cmp.Compare(a.Cache.LastOwn(), b.Cache.LastOwn())
-	if o > 0 == a.Host.Tables[name].Truncated() {
+
+	if o != 0 && o > 0 == a.Host.Tables[name].Truncated() {
 		return o, true
 	}
 	return 0, false
