@@ -50,7 +50,7 @@ func (c *comparison) Relate(a, b *Member) relation {
 		r = relation{OK: true}
 	case r.OK && r.Order > 0 && a.OutlastedCopyOf(b.Part), r.OK && r.Order < 0 && b.OutlastedCopyOf(a.Part):
 		r = relation{OK: true}
-	case r.OK && (c.isOrderInDoubt(a, b, r.Order, c.hasRival) || c.isOrderInDoubt(a, b, r.Order, mayHaveImportedAlone)):
+	case r.OK && (c.isOrderInDoubt(a, b, r.Order, c.hasRival) || c.isOrderInDoubt(a, b, r.Order, mayHaveUncountedWrite)):
 		r.Order, r.OK, r.MayHaveForked = 0, false, true
 	case r.OK: // safe_to_bootstrap is often set by hand, so the order stands
 		r.MayHaveForked = c.isOrderInDoubt(a, b, r.Order, ledApart)

@@ -120,12 +120,6 @@ func (m *Member) mayEndWithFiles() bool {
 	return m.Entry.FilesSeqno > 0 && m.reached() <= m.Entry.FilesSeqno
 }
 
-// mayHaveImportedAlone is the sign that a member was Primary without a majority, and has a command with table files that may be its own.
-// That raises no TID, so the higher TIDs of the other member do not show that it has this command.
-func mayHaveImportedAlone(lower, upper *Member, _ bool) bool {
-	return lower.LedAlone() && haveOtherFiles(lower, upper) && lower.mayEndWithFiles() && !lower.hasInheritedFiles()
-}
-
 // CountImports counts the bulk imports that the member's cache has in a range of seqnos. They advance no TID.
 func (m *Member) CountImports(first, last int64) int64 {
 	if m.Cache == nil || m.Cache.WriteSets == nil || m.Cache.UUID != m.UUID {

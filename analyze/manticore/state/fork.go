@@ -90,6 +90,19 @@ func ledApart(lower, upper *Member, isLevel bool) bool {
 	return lower.LedAlone() && (!isLevel || upper.LedAlone())
 }
 
+// mayHaveUncountedWrite is the sign that a member was Primary without a majority, and may end with its own bulk import or TRUNCATE.
+// Those raise no TID, so the higher TIDs of the other member do not show that it has them.
+func mayHaveUncountedWrite(lower, upper *Member, _ bool) bool {
+	mayHaveImported := haveOtherFiles(lower, upper) && lower.mayEndWithFiles() && !lower.hasInheritedFiles()
+	hasEmptied := slices.ContainsFunc(lower.Tables, func(name string) bool {
+		own, other := lower.Host.Tables[name], upper.Host.Tables[name]
+		return own != nil && other != nil && other.Meta != nil && own.Truncated() && upper.mayHaveDocuments(name)
+	})
+
+	// An empty table is a weak sign, so it needs a view: safe_to_bootstrap alone is often set by hand.
+	return lower.LedAlone() && mayHaveImported || lower.DiedAlone() && hasEmptied
+}
+
 // hasRival is the sign that one of two members has forked from a third, on whose side the other may be.
 func (c *comparison) hasRival(lower, upper *Member, isLevel bool) bool {
 	return slices.ContainsFunc(c.Members, func(rival *Member) bool {

@@ -345,11 +345,16 @@ func (g *Group) Surviving() (out survivors, ok bool) {
 		if c == nil || c.UUID != w.UUID && sharedWriteSets(m, w) == 0 {
 			continue
 		}
-		if sum > seqno { // its history began on these tables; the cache may be of the one before
+
+		first, last := c.First, c.Last
+		switch {
+		case m.UUID == w.UUID && g.hasPlannedHistory(m): // that plan has accounted for the write sets of the history before
+			first, last = c.OwnRun()
+		case sum > seqno: // its history began on these tables; the cache may be of the one before
 			held = c.Holding(sum)
 		}
-		if c.Last > max(held, out.Last) && m.Applied(held+1, c.Last) > 0 {
-			out = survivors{m, max(held+1, c.First), c.Last}
+		if last > max(held, out.Last) && m.Applied(held+1, last) > 0 {
+			out = survivors{m, max(held+1, first), last}
 		}
 	}
 	return out, out.Member != nil

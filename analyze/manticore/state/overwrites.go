@@ -33,6 +33,13 @@ func (r *Roster) UnexplainedOverwrites(m *Member) []ondisk.Overwrite {
 	})
 }
 
+// hasPlannedHistory reports whether the steps of a recovery began the history that a member has joined.
+func (r *Roster) hasPlannedHistory(m *Member) bool {
+	return slices.ContainsFunc(m.Host.Overwrites(), func(o ondisk.Overwrite) bool {
+		return o.NewUUID == m.UUID && slices.ContainsFunc(r.Members, func(peer *Member) bool { return peer.WasBootstrappedByPlan(o) })
+	})
+}
+
 // hasInherited reports whether the history of m began on tables with all write sets of the overwritten node.
 func (r *Roster) hasInherited(m *Member, o ondisk.Overwrite) bool {
 	seqno, hasSeqno := m.LastSeqno()
