@@ -213,7 +213,7 @@ var withoutRow = map[string]string{
 		container_target:editServices kubernetes:gone pacemaker:lines restore:confirmation shell:Patiently staged_file:placeFile staging:send live_nodes.sh:require_equal_rows`,
 
 	"it explains early why a later command would fail or wait": `galera_fallback.sh:require_saved_view galera_hosts.sh:require_donor
-		galera_programs.sh:require_galera_programs
+		galera_options.sh:require_valid_options galera_programs.sh:require_galera_programs
 		hosts.sh:require_access pacemaker.sh:require_manager systemd.sh:require_unmasked systemd.sh:check_units work:joinLoop work:leaveLoopIfExited`,
 
 	"it only skips a repetition, behind the guards of its step": "pending:pending pending:unlessDone",

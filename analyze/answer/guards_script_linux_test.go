@@ -83,7 +83,8 @@ func scriptGuards(t *testing.T) []guardCase {
 	const isReadable = `either 'a.t\t7' 'a.t\tNULL'`
 	readsTables := "called() { :; }; select_probe() { :; }; sh() { client; }; ask_sql=client read_tables_verdict=" + recovery.Quote(tableread.Verdict)
 	newData := row("galera_unreadable.sh:require_new_data_readable", "galera_unreadable",
-		readsTables+"; replaced_nodes=1 seen=serving; require_new_data_readable", mocks{"client": isReadable})
+		readsTables+`; locate() { :; }; observe() { :; }; launched=1 replaced_nodes=1 seen=serving agreed_list='' earlier_originals=''
+			require_new_data_readable`, mocks{"client": isReadable})
 	marked := row("galera_unreadable.sh:require_readable_rows", "galera_unreadable differences",
 		readsTables+"; rm() { :; }; : >unreadable-1; require_readable_rows", mocks{"client": isReadable})
 	newData.isAnswer = "awk/empty awk/unexpected" // its status is the verdict

@@ -96,7 +96,8 @@ func mayHaveUncountedWrite(lower, upper *Member, _ bool) bool {
 	mayHaveImported := haveOtherFiles(lower, upper) && lower.mayEndWithFiles() && !lower.hasInheritedFiles()
 	hasEmptied := slices.ContainsFunc(lower.Tables, func(name string) bool {
 		own, other := lower.Host.Tables[name], upper.Host.Tables[name]
-		return own != nil && other != nil && other.Meta != nil && own.Truncated() && upper.mayHaveDocuments(name)
+		areRead := own != nil && other != nil && other.Meta != nil
+		return areRead && own.Truncated() && upper.mayHaveDocuments(name)
 	})
 
 	// An empty table is a weak sign, so it needs a view: safe_to_bootstrap alone is often set by hand.

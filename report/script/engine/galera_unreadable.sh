@@ -108,7 +108,7 @@ require_new_data_readable() {
 	for member in $launched; do
 		if [ ! -f "$state/cleaned" ] && is_in "$member" "$replaced_nodes"; then unread="$unread $member"; fi
 	done
-	if say "$earlier_originals" | while read -r original; do [ ! -d "$original" ] || say found; done | grep -q .; then unread=$me; fi #[hosts]
+	[ -z "$(say "$earlier_originals" | while read -r original; do [ ! -d "$original" ] || say found; done)" ] || unread=$me #[hosts]
 
 	for member in $unread; do
 		locate "$member"
