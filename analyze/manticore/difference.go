@@ -238,26 +238,31 @@ func compareTable(g *state.Group, a, b *state.Member, name string) analyze.Secti
 	s.OnlyA, s.OnlyB = logged(a.Host, name, g.Alone(a, b, name), x.Whole), logged(b.Host, name, g.Alone(b, a, name), y.Whole)
 	sameTIDs := x.Whole == y.Whole && x.Start == y.Start
 	s.Identical = alike && !logs.Rows && s.Different == 0 && sameTIDs
-	if doubt := uncountedDifference(a, b, name); doubt != "" && !logs.Rows {
+	if doubt := uncountedDifference(g, a, b, name); doubt != "" && !logs.Rows {
 		s.Identical, s.Reason = false, s.Reason+doubt
 	}
 	return s
 }
 
 // uncountedDifference returns a clause about what the TIDs of a table do not count, "" if they count all that differs.
-func uncountedDifference(a, b *state.Member, name string) string {
+func uncountedDifference(g *state.Group, a, b *state.Member, name string) string {
 	x, y := a.IntactDocuments(name), b.IntactDocuments(name)
 	areCounted, counts := x != nil && y != nil, ""
 	if areCounted {
 		counts = fmt.Sprintf("%s has %s, and %s has %s", a.NodeName(), prose.Count(*x, "document"), b.NodeName(), prose.Number(*y))
 	}
 
+	later := "one of them"
+	if r := g.Relate(a, b); r.OK && r.Order != 0 && !r.MayHaveForked {
+		later = prose.Either(r.Order > 0, a.NodeName(), b.NodeName())
+	}
+
 	switch {
 	case areCounted && *x == 0 && *y == 0:
 	case state.MayDifferByFiles(a, b, name):
-		return ", but a bulk import or an ALTER CLUSTER may have reached only one of them" + prose.If(areCounted, ": %s", counts)
-	case areCounted && *x != *y && a.Host.Held(name) == b.Host.Held(name): // as after a TRUNCATE
-		return ", but " + counts
+		return ", but a bulk import, a TRUNCATE or an ALTER CLUSTER may have reached only " + later + prose.If(areCounted, ": %s", counts)
+	case areCounted && *x != *y && a.Host.Held(name) == b.Host.Held(name):
+		return ", but " + counts + prose.If(*x == 0 || *y == 0, "; a TRUNCATE raises no TID")
 	}
 	return ""
 }
