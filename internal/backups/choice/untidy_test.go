@@ -241,7 +241,7 @@ func TestPartialDumpsAndWrongPoints(t *testing.T) {
 		s := newSite().add("filtered.sql", "manual/sample.sql").add("schema.sql", "manual/schema.sql").add("parent.sql", "manual/customers.sql")
 		time.Local = time.FixedZone("", 3600)
 		for command, want := range map[string]int{
-			"verify --latest --fail-on warning":                       0,
+			"verify --latest --fail-on warning --as-of end":           0,
 			"dump --table shop.* --replace":                           0,
 			"dump --table shop.orders --node manual/sample":           1,
 			"dump --table shop.orders --node manual/schema --replace": 4,
