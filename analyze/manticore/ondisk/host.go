@@ -109,7 +109,7 @@ func (t *Table) Truncated() bool {
 	}
 	counted := t.Meta.TID > 0 && t.Meta.TID == t.Whole
 
-	// A later start saves an empty RAM chunk. Only TRUNCATE resets the count of indexed bytes.
+	// A later start saves an empty RAM chunk. TRUNCATE also resets the count of indexed bytes (both measured with 32.2.41).
 	isRAMEmpty := t.RAM < 0 || t.Meta.Bytes == 0
 	return counted && t.Meta.Documents == 0 && isRAMEmpty && len(t.Meta.Chunks) == 0
 }
